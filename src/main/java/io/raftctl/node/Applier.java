@@ -33,6 +33,14 @@ public interface Applier {
   /// Whether the next turn has work to do even without input.
   boolean more();
 
+  /// Whether it can apply nothing until another thread wakes the loop.
+  default boolean isWaiting() {
+    return false;
+  }
+
+  /// Frees the memory of the applied state. Entries and reads wait until [#restore] is called.
+  void discardState();
+
   /// Replaces the applied state by that of a leader's snapshot.
   void restore(AppliedState state);
 

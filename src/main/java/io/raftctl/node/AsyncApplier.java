@@ -173,6 +173,11 @@ public final class AsyncApplier implements Applier {
     return false;
   }
 
+  @Override
+  public void discardState() {
+    throw new AssertionError("the state of a program is not in the heap");
+  }
+
   private void continueAfter(AppliedState state) {
     boolean marksKnown = state.formats() >= FormatVersion.RELEASE_0_2;
     replies.continueAfter(state.last(), state.state().sessions(), marksKnown);

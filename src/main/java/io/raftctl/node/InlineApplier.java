@@ -65,6 +65,9 @@ public final class InlineApplier implements Applier {
   /// The data of the latest configuration entry applied; empty if there was none.
   private byte[] configuration;
 
+  /// Whether the machine has no state, because a snapshot is being loaded.
+  private boolean isDiscarded;
+
   /// @param recovered the state that the machine has from a snapshot
   public InlineApplier(
       SessionMachine machine, WaitingClients pending, NodeStorage.Recovered recovered) {
@@ -87,7 +90,7 @@ public final class InlineApplier implements Applier {
 
   @Override
   public void state(Consumer<@Nullable AppliedState> taker) {
-    taker.accept(machine.savable() ? state() : null);
+    taker.accept(machine.savable() && !isDiscarded ? state() : null);
   }
 
   /// The current state, as a snapshot holds it.
@@ -101,6 +104,7 @@ public final class InlineApplier implements Applier {
       return; // The snapshot replaces entries that were applied before the disk lost them.
     }
     machine.restore(state.state());
+    isDiscarded = false;
     applied = state.last();
     configuration = state.configuration();
     unapplied.removeIf(entry -> entry.index() <= applied.index());
@@ -108,6 +112,17 @@ public final class InlineApplier implements Applier {
     commands.skippedTo(applied.index());
     pending.skippedTo(applied.index());
     answerReads();
+  }
+
+  @Override
+  public void discardState() {
+    Objects.requireNonNull(machine.store()).discardState();
+    isDiscarded = true;
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return isDiscarded || (!unapplied.isEmpty() && machine.isWaiting());
   }
 
   /// The machine has lost the effects of all entries after `to`, so they are applied again.
@@ -119,7 +134,7 @@ public final class InlineApplier implements Applier {
   @Override
   public void apply(List<Entry> committed) {
     unapplied.addAll(committed);
-    boolean ends = false;
+    boolean ends = isDiscarded;
     while (!unapplied.isEmpty() && !ends) {
       Entry entry = unapplied.getFirst();
       assert entry.index() == applied.index() + 1 : entry.id() + " applied after " + applied;
@@ -227,11 +242,11 @@ public final class InlineApplier implements Applier {
 
   @Override
   public boolean more() {
-    return !unapplied.isEmpty() || hasReads();
+    return (!unapplied.isEmpty() && !isWaiting()) || hasReads();
   }
 
   private boolean hasReads() {
-    return !waiting.isEmpty() && waiting.getFirst().index() <= applied.index();
+    return !isDiscarded && !waiting.isEmpty() && waiting.getFirst().index() <= applied.index();
   }
 
   private void answerReads() {

@@ -2,7 +2,9 @@ package io.raftctl.node;
 
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.node.time.NodeClock;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
@@ -64,6 +66,7 @@ public class Node {
   private final AccessTable copy;
   private volatile NodeStatus status;
   private volatile @Nullable Parts parts;
+  private volatile Runnable onCorruptValue = () -> {};
 
   /// @param copy the tokens and users that the node knew before its start
   public Node(NodeId id, NodeClock clock, AccessTable copy) {
@@ -201,6 +204,28 @@ public class Node {
   /// @param taker gets null if the state machine cannot give its state now
   public void state(Consumer<@Nullable AppliedState> taker) {
     parts().loop.applier().state(taker);
+  }
+
+  /// The large values of the store; null until the node has begun.
+  public @Nullable ValueStore values() {
+    Parts started = parts;
+    return started == null ? null : started.loop.snapshots().values();
+  }
+
+  /// Takes the snapshots of this node; null until the node has begun.
+  public @Nullable SnapshotSaver saver() {
+    Parts started = parts;
+    return started == null ? null : started.loop.snapshots().saver();
+  }
+
+  /// Sets the listener for [#foundCorruptValue]. It must not block.
+  public void onCorruptValue(Runnable listener) {
+    onCorruptValue = listener;
+  }
+
+  /// Called when a value of [#values] needs a repair.
+  public void foundCorruptValue() {
+    onCorruptValue.run();
   }
 
   /// Takes a message from a peer, and returns whether the inbox had room for it.

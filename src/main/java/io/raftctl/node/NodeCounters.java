@@ -1,6 +1,7 @@
 package io.raftctl.node;
 
 import io.raftctl.api.Latencies;
+import io.raftctl.node.space.Memory;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import java.time.Duration;
@@ -38,6 +39,9 @@ public final class NodeCounters {
   /// The number of entries that each follower lacked a moment ago; empty if this node does not
   /// lead.
   private volatile Map<NodeId, Long> lags = Map.of();
+
+  /// The computed size of the state in the heap, a moment ago.
+  private volatile long memoryBytes;
 
   /// The start of the current sync, or 0 if there is none.
   private volatile long syncBegunNanos;
@@ -112,6 +116,14 @@ public final class NodeCounters {
       failedProposals.increment();
     }
     return answer;
+  }
+
+  public long memoryBytes() {
+    return memoryBytes;
+  }
+
+  void sampleMemory(Memory memory) {
+    memoryBytes = memory.usedBytes().getAsLong();
   }
 
   void sampleLags(Raft raft) {

@@ -3,6 +3,7 @@ package io.raftctl.node;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.DiskSpaceGuard;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
@@ -13,6 +14,7 @@ import io.raftctl.raft.SnapshotWork;
 import io.raftctl.storage.LogStore;
 import io.raftctl.transport.Transport;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
@@ -37,6 +39,9 @@ public final class NodeLoop {
   private long writtenTurn;
   private long syncedTurn;
 
+  /// What the core knows about [Applier#isWaiting].
+  private boolean isApplierWaiting;
+
   /// The entries that the last turn has written.
   private List<Entry> appended = List.of();
 
@@ -56,7 +61,11 @@ public final class NodeLoop {
     this.pending = pending;
     this.applier = applier;
     this.snapshots = snapshots;
-    this.room = new DiskSpaceGuard(store, snapshots::want);
+    this.room =
+        new DiskSpaceGuard(
+            store,
+            snapshots.saver()::want,
+            () -> snapshots.values().isDiskFull() || snapshots.received().lacksRoom());
     this.memory = memory;
   }
 
@@ -67,7 +76,7 @@ public final class NodeLoop {
     List<Input> reserved = room.reserveFor(arrived, raft.configurationBytesMax());
     // This follows the reservation, which may wait for the disk.
     List<Input> wanted = pending.withoutCancelled(reserved);
-    List<Input> inputs = memory.filter(wanted, raft.leads(), this::refuse);
+    List<Input> inputs = withApplierState(memory.filter(wanted, raft.leads(), this::refuse));
     for (Input input : inputs) {
       // The core gets all inputs. The loop itself also needs these two kinds, and later
       // `SnapshotReceived`.
@@ -88,8 +97,9 @@ public final class NodeLoop {
       if (!installed.keepsLog()) {
         store.startAfter(installed.last());
       }
-      applier.restore(snapshots.take(installed.last()));
+      snapshots.received().install(installed.last(), applier);
     }
+    snapshots.received().restoreLoaded(applier);
     if (effects.writes()) {
       store.repair(effects.repair());
       store.write(effects.hardState(), effects.append());
@@ -114,25 +124,40 @@ public final class NodeLoop {
       pending.steppedDown();
     }
     workOnSnapshots(inputs, effects);
-    return effects.more() || applier.more();
+    return effects.more() || applier.more() || (isApplierWaiting && !applier.isWaiting());
+  }
+
+  /// Entries stay in the log while the applier waits, so that they cannot fill the heap.
+  private List<Input> withApplierState(List<Input> inputs) {
+    if (applier.isWaiting() == isApplierWaiting) {
+      return inputs;
+    }
+    isApplierWaiting = applier.isWaiting();
+    List<Input> all = new ArrayList<>(inputs);
+    all.add(new Input.ApplierWaits(isApplierWaiting));
+    return all;
   }
 
   private void workOnSnapshots(List<Input> inputs, Effects effects) {
     for (Input input : inputs) {
       if (input instanceof Input.SnapshotReceived received) {
-        AppliedState state = snapshots.settled(received.last());
+        AppliedState state = snapshots.received().settled(received.last());
         if (state != null) {
           applier.received(state);
         }
       } else if (input instanceof Input.Tick) {
-        snapshots.tick();
+        snapshots.saver().tick();
+        snapshots.received().tick();
+        snapshots.values().tick();
       }
     }
     if (effects.snapshots().compactTo() > 0) {
       store.compact(effects.snapshots().compactTo());
     }
     snapshots.carryOut(effects.snapshots());
-    snapshots.applied(Entry.size(effects.committed()), applier::state);
+    snapshots
+        .saver()
+        .applied(Entry.size(effects.committed()), raft::isPeerCatchingUp, applier::state);
   }
 
   /// The core takes full memory for a full disk, but the reply must name the right cause.
@@ -166,6 +191,14 @@ public final class NodeLoop {
 
   public Applier applier() {
     return applier;
+  }
+
+  public Snapshots snapshots() {
+    return snapshots;
+  }
+
+  public Memory memory() {
+    return memory.memory();
   }
 
   /// Whether the disk is full, so that the node takes no commands.

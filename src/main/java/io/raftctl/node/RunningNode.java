@@ -3,12 +3,14 @@ package io.raftctl.node;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
-import io.raftctl.node.space.HeapMemory;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.node.time.LeaseClock;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.time.PeerDistances;
 import io.raftctl.node.time.Ticks;
+import io.raftctl.node.values.ValueOptions;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
@@ -62,6 +64,8 @@ public final class RunningNode implements AutoCloseable {
   private final SyncThread syncThread;
   private final ExecutorService saving;
   private final ExecutorService moving;
+  private final ExecutorService writing;
+  private final ValueStore values;
   private final Snapshots snapshots;
   private final StateMachine machine;
   private final AsyncApplierThread applying;
@@ -111,7 +115,20 @@ public final class RunningNode implements AutoCloseable {
     if (restored != null && restored.entry().dropsTokens()) {
       sessions.hideTokensUpTo(restored.lastIndex());
     }
-    NodeStorage.Recovered applied = storage.recover(sessions);
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    this.writing = background("values-" + config.id());
+    Executor reading = action -> Thread.ofVirtual().name("read-values").start(action);
+    this.values =
+        new ValueStore(
+            storage.snapshots().values(),
+            ValueOptions.forHeap(heapBytes),
+            new ValueStore.Environment(
+                guarded(writing),
+                guarded(reading),
+                threads::wake,
+                node::foundCorruptValue,
+                listener.log()));
+    NodeStorage.Recovered applied = storage.recover(sessions, values);
     LogStore store = storage.log();
     Raft raft =
         new Raft(config, store.hardState(), store, storage.held(), applied.members(), random);
@@ -146,8 +163,10 @@ public final class RunningNode implements AutoCloseable {
             config.id(),
             storage,
             sessions,
+            values,
             new Snapshots.Environment(
                 guarded(saving), guarded(moving), transport, inbox::put, listener.log()));
+    Memory memory = Memory.of(sessions, heapBytes);
     this.loop =
         new NodeLoop(
             raft,
@@ -158,8 +177,8 @@ public final class RunningNode implements AutoCloseable {
             applier,
             snapshots,
             machine instanceof StoreMachine keys
-                ? new MemoryGuard(new HeapMemory(), keys::quotaPermille, keys::frees)
-                : new MemoryGuard(new HeapMemory(), () -> 0, _ -> false));
+                ? new MemoryGuard(memory, keys::quotaPermille, keys::frees)
+                : new MemoryGuard(memory, () -> 0, _ -> false));
     this.notices = new StatusNotices(listener, listener.log(), node.counters());
     boolean hasLeases = config.features().checkQuorum();
     this.parts =
@@ -225,10 +244,12 @@ public final class RunningNode implements AutoCloseable {
       syncThread.close();
       saving.close();
       moving.close();
+      writing.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     node.pending().close();
+    values.close();
     storage.close();
   }
 
@@ -278,6 +299,7 @@ public final class RunningNode implements AutoCloseable {
       turnBegunNanos = 0;
       mayReadLog = loop.raft().mayReadLog();
       node.counters().turns().add(System.nanoTime() - begunNanos);
+      node.counters().sampleMemory(loop.memory());
       if (begunNanos - sampledNanos > LAG_INTERVAL_NANOS) {
         sampledNanos = begunNanos;
         node.counters().sampleLags(loop.raft());

@@ -24,6 +24,9 @@ package io.raftctl.raft;
 ///   must be prepared
 /// @param reserve how many of these bytes commands must leave free
 public record DiskSpace(boolean isShort, long bytes, long reserve) {
+  /// See [#reserveOnly].
+  private static final int RESERVE_ONLY_BYTES = 4096;
+
   /// A disk that is never full.
   public static final DiskSpace AMPLE = new DiskSpace(false, Long.MAX_VALUE, 0);
 
@@ -50,5 +53,11 @@ public record DiskSpace(boolean isShort, long bytes, long reserve) {
   /// The space that is left after the entry is written.
   public DiskSpace without(Entry entry) {
     return new DiskSpace(isShort, bytes - bytesOf(entry), reserve);
+  }
+
+  /// At most this space, and only for the entries that open a term or change the members.
+  public DiskSpace reserveOnly() {
+    long reserved = Math.min(bytes, RESERVE_ONLY_BYTES);
+    return new DiskSpace(true, reserved, reserved);
   }
 }

@@ -89,6 +89,13 @@ public sealed interface Input {
   /// @param snapshots in the order of their last entries
   record SnapshotsHeld(List<Snapshot> snapshots) implements Input {}
 
+  /// A request to keep no entries that the newest snapshot contains, unless a peer still needs
+  /// them.
+  record CompactLog() implements Input {}
+
+  /// Whether the state machine waits for the disk. The core hands out no entries meanwhile.
+  record ApplierWaits(boolean isWaiting) implements Input {}
+
   /// An entry was read outside of the core, and its data are lost.
   ///
   /// @param toApply whether the entry was being applied. Then it and all later entries are handed

@@ -95,6 +95,8 @@ public final class Raft {
         case Input.Unreadable unreadable -> repair.unreadable(unreadable);
         case Input.RoomLeft left -> state.room = left.room();
         case Input.SnapshotsHeld held -> snapshots.held(held.snapshots());
+        case Input.CompactLog _ -> snapshots.compactToNewest();
+        case Input.ApplierWaits waits -> state.isApplierWaiting = waits.isWaiting();
         case Input.ChunkStored stored -> {
           snapshots.stored(stored);
           repair.stored(stored);
@@ -310,7 +312,7 @@ public final class Raft {
 
   /// The last entry that may be applied: it is committed, and no entry up to it is damaged.
   private long handOutTo() {
-    return Math.min(state.commitIndex, state.log.intactUpTo());
+    return state.isApplierWaiting ? 0 : Math.min(state.commitIndex, state.log.intactUpTo());
   }
 
   /// The number of ticks, at least one, until this node has something to do if no input arrives.
@@ -457,6 +459,12 @@ public final class Raft {
   /// The last entry that the newest snapshot contains; 0 if there is no snapshot.
   public long snapshotIndex() {
     return state.snapshots.isEmpty() ? 0 : state.snapshots.getLast().last().index();
+  }
+
+  /// Whether a peer that answers this leader lacks entries of the newest snapshot. Another snapshot
+  /// would remove entries, or a snapshot, that this peer is about to get.
+  public boolean isPeerCatchingUp() {
+    return snapshots.heldByAnsweringPeers() < snapshotIndex();
   }
 
   /// The id of the last entry of the log.

@@ -90,6 +90,9 @@ final class RaftState {
   /// The last entry that was handed out to be applied.
   long handedOut;
 
+  /// See [Input.ApplierWaits].
+  boolean isApplierWaiting;
+
   RaftState(
       RaftConfig config,
       HardState hardState,

@@ -7,6 +7,7 @@ import io.raftctl.raft.repair.SnapshotFetch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -232,10 +233,13 @@ final class Repair {
       progress.lost(index);
     }
     Snapshot newest = state.snapshots.isEmpty() ? null : state.snapshots.getLast();
-    if (newest != null && newest.last().index() >= index) {
+    if (newest == null || newest.last().index() < index) {
+      state.out.takeSnapshot();
+    } else if (newest.isIdentified()) {
       return newest;
+    } else {
+      state.out.sendChunk(new SnapshotWork.Chunk(peer, OptionalLong.empty(), newest, 0, 0));
     }
-    state.out.takeSnapshot();
     return null;
   }
 

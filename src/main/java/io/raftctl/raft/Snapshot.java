@@ -7,8 +7,18 @@ package io.raftctl.raft;
 /// @param bytes the length of the file
 /// @param checksum CRC32C of everything before the trailer of the file
 public record Snapshot(EntryId last, long bytes, int checksum) {
+  /// A snapshot whose length and checksum are not computed yet, because that takes a read of all
+  /// values. It cannot be sent: a request for one of its parts makes the node compute them.
+  public static Snapshot unidentified(EntryId last) {
+    return new Snapshot(last, 0, 0);
+  }
+
+  public boolean isIdentified() {
+    return bytes > 0;
+  }
+
   @Override
   public String toString() {
-    return "snapshot at " + last + ", " + bytes + " B";
+    return "snapshot at " + last + (isIdentified() ? ", " + bytes + " B" : "");
   }
 }

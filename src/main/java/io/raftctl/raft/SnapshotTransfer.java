@@ -72,7 +72,10 @@ final class SnapshotTransfer {
   private Snapshot choose(Progress progress) {
     Snapshot underWay = progress.snapshot();
     long last = Math.max(state.log.firstIndex() - 1, progress.lostIndex());
-    if (underWay != null && state.snapshots.contains(underWay) && underWay.last().index() >= last) {
+    if (underWay != null
+        && underWay.isIdentified()
+        && state.snapshots.contains(underWay)
+        && underWay.last().index() >= last) {
       return underWay;
     }
     return state.snapshots.getLast();
@@ -161,12 +164,34 @@ final class SnapshotTransfer {
         !snapshots.isEmpty() && state.log.intactUpTo() < snapshots.getLast().last().index();
     int keptFrom = snapshots.size() - (damaged ? 1 : 2);
     if (keptFrom >= 0) {
-      long index = Math.min(snapshots.get(keptFrom).last().index(), state.handedOut);
-      if (index >= state.log.firstIndex()) {
-        state.log.compactTo(index);
-        state.configurations.compactTo(index);
-        state.out.compactTo(index);
-      }
+      compactTo(snapshots.get(keptFrom).last().index());
+    }
+  }
+
+  /// See [Input.CompactLog].
+  void compactToNewest() {
+    if (!state.snapshots.isEmpty()) {
+      compactTo(Math.min(state.snapshots.getLast().last().index(), heldByAnsweringPeers()));
+    }
+  }
+
+  /// The last entry that all peers hold that answer this leader; unlimited on other nodes.
+  long heldByAnsweringPeers() {
+    return state.role instanceof Role.Leader leader
+        ? leader.peers.values().stream()
+            .filter(progress -> !progress.silent())
+            .mapToLong(Progress::matchIndex)
+            .min()
+            .orElse(Long.MAX_VALUE)
+        : Long.MAX_VALUE;
+  }
+
+  private void compactTo(long last) {
+    long index = Math.min(last, state.handedOut);
+    if (index >= state.log.firstIndex()) {
+      state.log.compactTo(index);
+      state.configurations.compactTo(index);
+      state.out.compactTo(index);
     }
   }
 }

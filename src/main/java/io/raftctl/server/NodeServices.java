@@ -116,6 +116,7 @@ public final class NodeServices implements AutoCloseable {
     EtcdIds ids = new EtcdIds(served);
     this.store = new StoreService(keys, commands, leader, link, background);
     store.start(settings.retention(), settings.progressInterval());
+    store.startRepairs(log);
     store.startUpkeep(
         new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()),
         log::warn);
@@ -133,7 +134,7 @@ public final class NodeServices implements AutoCloseable {
                 served, members, leader, link, attributes, ids, scheme, settings.learnersMax())
             .all());
     etcdMethods.addAll(
-        new MaintenanceMethods(served, store, admin, ids, settings.sizeBytesMax()).all());
+        new MaintenanceMethods(served, store, admin, ids, settings.quotaBytes()).all());
   }
 
   public AdminService admin() {

@@ -6,10 +6,12 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.session.LogPosition;
@@ -223,8 +225,27 @@ public final class CommandService {
         new NodeRequest.Read(command, consistency, delayed),
         caller.timeout(),
         answer ->
-            done.accept(
-                node.access().changedAt() == changedAt ? answer : ifAllowed(caller, answer)));
+            load(
+                node.access().changedAt() == changedAt ? answer : ifAllowed(caller, answer), done));
+  }
+
+  /// Reads the value of a reply on another thread, if it is on the disk.
+  private void load(Answer answer, Consumer<Answer> done) {
+    if (answer instanceof Answer.Done(EntryId id, Reply reply) && reply.isUnloaded()) {
+      Objects.requireNonNull(admission.store())
+          .values()
+          .execute(() -> done.accept(loaded(id, reply)));
+    } else {
+      done.accept(answer);
+    }
+  }
+
+  private static Answer loaded(EntryId id, Reply reply) {
+    try {
+      return new Answer.Done(id, reply.loaded());
+    } catch (UnreadableValueException e) {
+      return new Answer.Unavailable(String.valueOf(e.getMessage()));
+    }
   }
 
   /// A node may learn of a revocation only while it catches up for a read.
@@ -276,6 +297,9 @@ public final class CommandService {
     }
     CompletableFuture<@Nullable AppliedState> state = new CompletableFuture<>();
     Consumer<Answer> failed = answer -> state.completeExceptionally(problem(answer));
+    if (node.values() instanceof ValueStore values) {
+      caller.memory().onClose(values.files().pin()::close);
+    }
     node.confirm(caller.timeout(), () -> node.state(state::complete), failed);
     return state.thenApply(
         now -> {

@@ -7,6 +7,7 @@ import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.store.request.StoreException;
 import io.raftctl.transport.RefusalKind;
@@ -159,6 +160,9 @@ public final class RequestException extends RuntimeException {
     return switch (cause) {
       case RequestException problem -> problem;
       case StoreException refusal -> new RequestException(refusal.refusal());
+      case UnreadableValueException unreadable ->
+          new RequestException(
+              ErrorCode.UNAVAILABLE, String.valueOf(unreadable.getMessage()), "try again");
       case CancellationException _, InterruptedException _ ->
           new RequestException(ErrorCode.CANCELLED, "the request was cancelled", "");
       default -> {

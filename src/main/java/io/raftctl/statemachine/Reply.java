@@ -1,6 +1,7 @@
 package io.raftctl.statemachine;
 
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine's answer to a command: positive or negative, with a text or a typed result.
@@ -17,6 +18,8 @@ public final class Reply {
   private record Text(String text) implements Content {}
 
   private record LateText(Iterable<String> pieces) implements Content {}
+
+  private record Unloaded(Supplier<Reply> reply) implements Content {}
 
   /// An immutable result that is no text.
   public non-sealed interface Typed extends Content {
@@ -57,6 +60,21 @@ public final class Reply {
     return new Reply(true, new LateText(pieces));
   }
 
+  /// A positive answer to a read that needs a [LargeValue].
+  public static Reply unloaded(Supplier<Reply> reply) {
+    return new Reply(true, new Unloaded(reply));
+  }
+
+  /// Whether [#loaded] reads from the disk.
+  public boolean isUnloaded() {
+    return content instanceof Unloaded;
+  }
+
+  /// The same answer, after its value has been read.
+  public Reply loaded() {
+    return content instanceof Unloaded(Supplier<Reply> reply) ? reply.get() : this;
+  }
+
   /// Whether the answer is positive.
   public boolean ok() {
     return ok;
@@ -79,7 +97,7 @@ public final class Reply {
     return switch (content) {
       case Text(String text) -> text.length() > limit;
       case Typed result -> result.bytes() > limit;
-      case LateText _ -> true;
+      case LateText _, Unloaded _ -> true;
     };
   }
 
@@ -89,6 +107,7 @@ public final class Reply {
       case Text(String text) -> text;
       case Typed result -> result.stored();
       case LateText(Iterable<String> pieces) -> String.join("", pieces);
+      case Unloaded _ -> loaded().text();
     };
   }
 

@@ -3,6 +3,7 @@ package io.raftctl.statemachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.function.Consumer;
 
 /// The replicated application. [StoreMachine] adds the needs of the built-in store, and
 /// [ExternalMachine] those of a program of the user.
@@ -38,5 +39,8 @@ public interface StateMachine {
     /// Writes the state for [#read]. Equal states write equal bytes, because nodes compare
     /// snapshots by them.
     void write(OutputStream target) throws IOException;
+
+    /// Passes on the values that [#write] gives to a [StateOutput].
+    default void forEachLargeValue(Consumer<LargeValue> action) {}
   }
 }

@@ -13,6 +13,18 @@ public interface StoreMachine extends StateMachine {
   /// @return whether [#apply] of this command takes a short time now; otherwise call this again
   boolean prepare(byte[] command);
 
+  /// Whether the last [#prepare] waits for another thread, which will wake the loop.
+  boolean isWaiting();
+
+  /// Names the place for large values, before the first command or state.
+  void keepValuesIn(Values values);
+
+  /// The computed size of the state in the heap, the same on all nodes. Any thread may call it.
+  long heapBytes();
+
+  /// Frees the memory of the state. [#restore] must follow before the next command.
+  void discardState();
+
   /// Announces the next commands, so that the machine can fetch their data into the caches of the
   /// processor. The state does not change.
   default void prefetch(List<byte[]> commands) {}

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// spare-...      see log.SpareSegments; segments that the log does not need any more
 /// repair-...     see log.RepairNotes; while damage is repaired
 /// snapshot-...   see snapshot.SnapshotStore
+/// values-...     see values.ValueFiles
 /// ```
 ///
 /// The identity is created first, under the name `identity.tmp`, and is renamed when all other

@@ -47,6 +47,15 @@ public interface Disk {
     /// @throws NoRoomException if the disk is full; then a part may have been written
     void write(ByteBuffer source, long position) throws IOException;
 
+    /// Makes the first bytes of the file zeros, and reserves their space, without writing them. It
+    /// is synced like a write. The first sync of each later write takes longer, because the file
+    /// system has to record that these blocks are in use.
+    ///
+    /// @return false if that is not possible. The bytes may then have any content
+    default boolean allocateZeros(long bytes) {
+      return false;
+    }
+
     /// Returns once all writes so far survive a crash. A failure is final. A second call could
     /// succeed although the operating system has dropped the data of the first.
     void sync() throws IOException;

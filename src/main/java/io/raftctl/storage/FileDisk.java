@@ -441,6 +441,11 @@ public final class FileDisk implements Disk, AutoCloseable {
       }
     }
 
+    @Override
+    public boolean allocateZeros(long bytes) {
+      return LocalFiles.allocateZeros(path, bytes);
+    }
+
     /// Syncs the data and the size; other attributes of the file may be lost.
     @Override
     public void sync() throws IOException {

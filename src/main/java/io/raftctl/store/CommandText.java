@@ -111,9 +111,15 @@ public final class CommandText {
         : Request.Put.of(key, Bytes.wrap(Arrays.copyOfRange(command, value, command.length)));
   }
 
+  /// Whether a command begins with `put` and a space.
+  static boolean isPut(byte[] command) {
+    return command.length >= PUT.length
+        && Arrays.equals(command, 0, PUT.length, PUT, 0, PUT.length);
+  }
+
   /// The key of a command that begins like the usual put; otherwise null.
   static @Nullable Bytes keyOfPlainPut(byte[] command) {
-    if (command.length < PUT.length || !Arrays.equals(command, 0, PUT.length, PUT, 0, PUT.length)) {
+    if (!isPut(command)) {
       return null;
     }
     int blank = PUT.length;

@@ -2,6 +2,7 @@ package io.raftctl.store;
 
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.Values;
 import io.raftctl.store.StoreCommand.Incr;
 import io.raftctl.store.StoreCommand.Keys;
 import io.raftctl.store.StoreCommand.NotUnderstood;
@@ -14,7 +15,6 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.RequestFormat;
-import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,9 +48,6 @@ public final class KeyValueStore implements StoreMachine {
   /// The reply for a key that does not exist.
   public static final String MISSING = "(not found)";
 
-  private static final Reply OK = Reply.ok("OK");
-  private static final Reply NOT_FOUND = Reply.no(MISSING);
-
   /// The longest reply to a committed `keys`: each node produces the reply between two heartbeats
   /// and stores it in the session.
   private static final int COMMITTED_KEYS_CHARS_MAX = 256 << 10;
@@ -58,10 +55,6 @@ public final class KeyValueStore implements StoreMachine {
   /// A longer value is decoded after the turn that reads it, because a turn may answer thousands of
   /// reads.
   private static final int SHORT_VALUE_BYTES = 16 << 10;
-
-  /// The largest result of a request in the log, by [Result#bytes]. Each node may store it in a
-  /// session between two heartbeats. The limit is part of the replicated state machine.
-  private static final long RESULT_BYTES_MAX = 10 << 20;
 
   private final long quotaBytes;
   private volatile KeySpace space = KeySpace.EMPTY;
@@ -76,11 +69,17 @@ public final class KeyValueStore implements StoreMachine {
   /// preparation. Owned by the thread that applies the log.
   private @Nullable LongDeletion prepared;
 
+  /// The next command, if it needs values from the disk; otherwise null.
+  private volatile @Nullable BackgroundCommand reading;
+
+  private boolean isWaiting;
+  private volatile Values values = Values.IN_HEAP;
+
   /// The result of the last [#prefetch]. Without it, the compiler would remove that work.
   @SuppressWarnings("UnusedVariable")
   private long prefetched;
 
-  /// A store whose size only the heap limits.
+  /// A store without a quota.
   public KeyValueStore() {
     this(Long.MAX_VALUE);
   }
@@ -114,15 +113,32 @@ public final class KeyValueStore implements StoreMachine {
 
   @Override
   public Reply apply(long index, byte[] command) {
-    if (space.hasRevisions() && RequestFormat.isRequest(command)) {
-      return run(command);
+    Outcome outcome = prepared == null && reading == null ? null : takePrepared(command);
+    if (outcome == null) {
+      outcome = Outcome.of(command, space, values);
     }
-    return switch (StoreCommand.parse(command)) {
-      case Operation(Request.Operation request) -> textReply(runText(request));
-      case Incr incr -> incr(incr);
-      case Keys keys -> Reply.ok(String.join("", keys(keys.prefix())));
-      case NotUnderstood no -> notUnderstood(no.why());
-    };
+    if (!outcome.next().equals(space)) {
+      values.keep(outcome.added());
+      replace(outcome.next());
+    }
+    return outcome.reply();
+  }
+
+  /// The outcome that [#prepare] has computed; null if that was for a command that did not run.
+  private @Nullable Outcome takePrepared(byte[] command) {
+    BackgroundCommand read = reading;
+    LongDeletion deletion = prepared;
+    reading = null;
+    prepared = null;
+    if (read != null && read.belongsTo(space, command)) {
+      return read.outcome();
+    }
+    Request request = RequestFormat.isRequest(command) ? requestOf(command) : null;
+    if (deletion == null || request == null || !deletion.belongsTo(space, request)) {
+      return null;
+    }
+    KeySpace.Applied applied = deletion.finish();
+    return new Outcome(applied.next(), applied.result().reply(), applied.added());
   }
 
   @Override
@@ -142,6 +158,67 @@ public final class KeyValueStore implements StoreMachine {
 
   @Override
   public boolean prepare(byte[] command) {
+    isWaiting = values.isUsed() && (values.isBacklogged() || awaitsValues(command));
+    return !isWaiting && advanceDeletion(command);
+  }
+
+  /// Whether the command needs values from the disk, and another thread has not read them yet.
+  private boolean awaitsValues(byte[] command) {
+    BackgroundCommand read = reading;
+    if (read == null || !read.belongsTo(space, command)) {
+      if (!mayReadLargeValues(command)) {
+        return false;
+      }
+      read = new BackgroundCommand(command, space, values);
+      reading = read;
+      read.start();
+    }
+    read.retryIfRepaired();
+    return read.outcome() == null;
+  }
+
+  private boolean mayReadLargeValues(byte[] command) {
+    boolean isBlindPut =
+        RequestFormat.isRequest(command)
+            ? RequestFormat.isBlindPut(command)
+            : CommandText.isPut(command);
+    Request request = isBlindPut ? null : requestOf(command);
+    return request != null && space.mayReadLargeValues(request);
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return isWaiting;
+  }
+
+  /// Whether the next command cannot be applied, because it needs a corrupt value. Any thread may
+  /// call it.
+  public boolean needsCorruptValue() {
+    BackgroundCommand read = reading;
+    return read != null && read.hasFailed();
+  }
+
+  @Override
+  public void keepValuesIn(Values place) {
+    values = place;
+  }
+
+  /// The place of the large values. Any thread may call it.
+  public Values values() {
+    return values;
+  }
+
+  @Override
+  public long heapBytes() {
+    return space.heapBytes();
+  }
+
+  @Override
+  public void discardState() {
+    restore(KeySpace.EMPTY);
+  }
+
+  private boolean advanceDeletion(byte[] command) {
     if (!RequestFormat.isRequest(command)
         || !RequestFormat.mayNeedSteps(command)
         || !space.hasRevisions()) {
@@ -155,26 +232,6 @@ public final class KeyValueStore implements StoreMachine {
       return prepared == null || prepared.advance();
     } catch (StoreException | IOException e) {
       return true; // The command will fail in the same way.
-    }
-  }
-
-  private Reply run(byte[] command) {
-    try {
-      Request request = RequestFormat.decode(command);
-      KeySpace.Applied applied =
-          prepared != null && prepared.belongsTo(space, request)
-              ? prepared.finish()
-              : space.apply(request);
-      prepared = null;
-      if (applied.result().bytes() > RESULT_BYTES_MAX) {
-        throw new StoreException(StoreException.Code.RESULT_TOO_LARGE);
-      }
-      replace(applied.next());
-      return applied.result().reply();
-    } catch (StoreException e) {
-      return e.reply();
-    } catch (IOException e) {
-      return notUnderstood("the request cannot be read");
     }
   }
 
@@ -213,8 +270,8 @@ public final class KeyValueStore implements StoreMachine {
       case Operation(Request.Range get) -> read(get.keys().start());
       case Keys keys -> Reply.madeLater(keys(keys.prefix()));
       case Operation _, Incr _ ->
-          notUnderstood("this command writes, and a query only reads; submit it");
-      case NotUnderstood no -> notUnderstood(no.why());
+          Outcome.notUnderstood("this command writes, and a query only reads; submit it");
+      case NotUnderstood no -> Outcome.notUnderstood(no.why());
     };
   }
 
@@ -281,58 +338,25 @@ public final class KeyValueStore implements StoreMachine {
   public void restore(State state) {
     replace((KeySpace) state);
     prepared = null;
+    reading = null;
+    isWaiting = false;
   }
 
   private Iterable<String> keys(Bytes prefix) {
     return LongReplies.keys(space, prefix);
   }
 
-  private Result runText(Request.Operation request) {
-    KeySpace.Applied applied = space.applyText(request);
-    if (!applied.next().equals(space)) {
-      replace(applied.next());
-    }
-    return applied.result();
-  }
-
-  private static Reply textReply(Result result) {
-    return switch (result) {
-      case Result.Range get ->
-          get.pairs().isEmpty() ? NOT_FOUND : Reply.ok(get.pairs().getFirst().value().text());
-      case Result.DeleteRange del when del.deleted() == 0 -> NOT_FOUND;
-      case Result.Txn cas when !cas.succeeded() ->
-          Reply.no(textReply(cas.results().getFirst()).text());
-      default -> OK;
-    };
-  }
-
   private Reply read(Bytes key) {
     KeyValue pair = space.get(key);
     if (pair == null) {
-      return NOT_FOUND;
+      return Outcome.NOT_FOUND;
     }
-    return pair.value().length() > SHORT_VALUE_BYTES
-        ? Reply.madeLater(LongReplies.value(pair.value()))
+    return pair.isLarge() ? Reply.unloaded(() -> valueReply(pair)) : valueReply(pair);
+  }
+
+  private static Reply valueReply(KeyValue pair) {
+    return pair.valueLength() > SHORT_VALUE_BYTES
+        ? Reply.madeLater(LongReplies.value(pair))
         : Reply.ok(pair.value().text());
-  }
-
-  private Reply incr(Incr incr) {
-    KeyValue pair = space.get(incr.key());
-    String value = pair == null ? "0" : pair.value().text();
-    Long number = StoreCommand.number(value);
-    if (number == null) {
-      return Reply.no("not a number: " + incr.key() + " holds '" + value + "'");
-    }
-    try {
-      String sum = Long.toString(Math.addExact(number, incr.by()));
-      var _ = runText(Request.Put.of(incr.key(), Bytes.of(sum)));
-      return Reply.ok(sum);
-    } catch (ArithmeticException e) {
-      return Reply.no("too large: " + number + " and " + incr.by() + " need more than 64 bits");
-    }
-  }
-
-  private static Reply notUnderstood(String why) {
-    return Reply.no("not understood: " + why);
   }
 }

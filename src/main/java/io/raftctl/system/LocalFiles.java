@@ -45,6 +45,11 @@ public final class LocalFiles {
           ".keep",
           ".gitignore");
 
+  // Constants of Linux.
+  private static final int O_WRONLY = 1;
+  private static final int O_CLOEXEC = 0x80000;
+  private static final int FALLOC_FL_ZERO_RANGE = 0x10;
+
   private LocalFiles() {}
 
   /// Creates a file that only its owner can use, and opens it for reading and writing.
@@ -170,5 +175,23 @@ public final class LocalFiles {
       }
     }
     return home(environment).resolve(".local").resolve("state");
+  }
+
+  /// Replaces the first bytes of a file by zeros with `fallocate`, which writes only metadata.
+  ///
+  /// @return false if the system or the file system cannot do that, or the disk is full
+  public static boolean allocateZeros(Path file, long bytes) {
+    if (!OperatingSystem.LINUX.isCurrent()) {
+      return false;
+    }
+    try (Libc libc = new Libc()) {
+      // `open` is variadic, which matters only on other systems.
+      int descriptor = Libc.call("open", libc.string(file.toString()), O_WRONLY | O_CLOEXEC);
+      if (descriptor < 0) {
+        return false;
+      }
+      boolean isDone = Libc.call("fallocate", descriptor, FALLOC_FL_ZERO_RANGE, 0, bytes) == 0;
+      return Libc.call("close", descriptor) == 0 && isDone;
+    }
   }
 }

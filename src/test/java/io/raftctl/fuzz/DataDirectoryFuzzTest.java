@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.snapshot.NodeStorage;
+import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Raft;
@@ -183,7 +184,8 @@ class DataDirectoryFuzzTest {
               PreparedDirectory.OPTIONS);
       storage = new NodeStorage(log, SnapshotStore.open(disk, PreparedDirectory.CLUSTER), 1 << 20);
       SessionMachine machine = PreparedDirectory.newMachine();
-      NodeStorage.Recovered recovered = storage.recover(machine);
+      NodeStorage.Recovered recovered =
+          storage.recover(machine, TestValues.of(storage.snapshots()));
       if (directory.log.isEmpty()) {
         return true;
       }

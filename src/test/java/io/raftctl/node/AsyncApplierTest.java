@@ -8,6 +8,7 @@ import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -311,7 +312,7 @@ class AsyncApplierTest {
   }
 
   private static MemoryGuard ampleMemory() {
-    return new MemoryGuard(() -> 0, () -> 0, _ -> false);
+    return new MemoryGuard(new Memory(1000, () -> 0), () -> 0, _ -> false);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.events.Purpose;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
@@ -21,7 +22,8 @@ class DamagedLeaderTest {
   @Test
   void eventSaysWhyItStopsLeading() {
     LoneNode node =
-        new LoneNode(new KeyValueStore(), new MemoryGuard(() -> 0, () -> 0, _ -> false));
+        new LoneNode(
+            new KeyValueStore(), new MemoryGuard(new Memory(1000, () -> 0), () -> 0, _ -> false));
     NodeFeed feed =
         new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> 1_000_000, () -> false);
     node.submit("put k v".getBytes(UTF_8));

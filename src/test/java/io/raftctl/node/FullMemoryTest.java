@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// A node whose memory is so full that it takes no command, not even a deletion.
 class FullMemoryTest {
-  private static final Memory FULL = () -> 950;
+  private static final Memory FULL = new Memory(1000, () -> 950);
 
   @Test
   void refusalNamesTheMemoryAndNotTheDisk() {

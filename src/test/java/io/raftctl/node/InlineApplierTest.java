@@ -17,6 +17,7 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.Values;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
@@ -58,6 +59,24 @@ class InlineApplierTest {
     @Override
     public boolean frees(byte[] command) {
       return false;
+    }
+
+    @Override
+    public boolean isWaiting() {
+      return false;
+    }
+
+    @Override
+    public void keepValuesIn(Values values) {}
+
+    @Override
+    public long heapBytes() {
+      return 0;
+    }
+
+    @Override
+    public void discardState() {
+      throw new AssertionError("it has no state");
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.MemoryGuard;
+import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
@@ -87,6 +88,7 @@ final class LoneNode {
             SELF,
             storage,
             machine,
+            TestValues.of(storage.snapshots()),
             new Snapshots.Environment(
                 background::add, background::add, sent::addAll, next::add, _ -> {}));
     Syncer syncer =
@@ -122,7 +124,7 @@ final class LoneNode {
 
   /// Takes a snapshot and sends it to a node with the same log, as a leader would.
   void sendSnapshot(LoneNode peer) {
-    snapshots.want();
+    snapshots.saver().want();
     turn();
     work(SnapshotWork.NONE);
     Snapshot taken = storage.held().getLast();

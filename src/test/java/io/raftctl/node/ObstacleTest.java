@@ -8,6 +8,7 @@ import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.node.events.Purpose;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
@@ -28,7 +29,8 @@ class ObstacleTest {
   private LoneNode start(int quotaPermille) {
     LoneNode node =
         new LoneNode(
-            new KeyValueStore(), new MemoryGuard(() -> 0, () -> quotaPermille, _ -> false));
+            new KeyValueStore(),
+            new MemoryGuard(new Memory(1000, () -> 0), () -> quotaPermille, _ -> false));
     node.submit("put k v".getBytes(UTF_8));
     node.turn();
     feed.starts(node.loop, 1_000, () -> {});

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.api.RequestId;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.snapshot.NodeStorage;
+import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
@@ -89,7 +90,8 @@ class ReleasedDirectoryTest {
     SessionMachine machine = new SessionMachine(store, new SessionTable(SessionLimits.DEFAULT));
     SnapshotStore snapshots = SnapshotStore.open(disk, "demo");
     try (NodeStorage storage = new NodeStorage(open(), snapshots, 1 << 20)) {
-      NodeStorage.Recovered recovered = storage.recover(machine);
+      NodeStorage.Recovered recovered =
+          storage.recover(machine, TestValues.of(storage.snapshots()));
       assertThat(recovered.last()).isEqualTo(new EntryId(1, 6));
       assertThat(Objects.requireNonNull(recovered.members()).voters())
           .containsExactly(new NodeId("1"), new NodeId("2"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
@@ -41,7 +42,8 @@ class TurnAllocationTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final KeyValueStore store = new KeyValueStore();
-  private final LoneNode node = new LoneNode(store, new MemoryGuard(() -> 0, () -> 0, _ -> false));
+  private final LoneNode node =
+      new LoneNode(store, new MemoryGuard(new Memory(1000, () -> 0), () -> 0, _ -> false));
   private final List<Answer> answers = node.answers;
 
   /// Writes all keys.
@@ -98,12 +100,12 @@ class TurnAllocationTest {
 
   @Test
   void snapshotIsNotWrittenInATurn() {
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.turn(); // Java creates the classes of lambdas when they are first used.
     node.background.removeFirst().run();
     assertThat(node.next).anyMatch(Input.SnapshotsHeld.class::isInstance);
 
-    node.snapshots.want();
+    node.snapshots.saver().want();
     assertThat(allocated(node::turn)).isLessThan(TURN_BYTES_MAX);
     assertThat(node.background).hasSize(1);
   }

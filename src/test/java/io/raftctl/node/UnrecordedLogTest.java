@@ -7,6 +7,7 @@ import io.raftctl.node.events.Event;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Purpose;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /// A node reports its log only to readers. Its other events say so.
 class UnrecordedLogTest {
   private final LoneNode node =
-      new LoneNode(new KeyValueStore(), new MemoryGuard(() -> 0, () -> 0, _ -> false));
+      new LoneNode(
+          new KeyValueStore(), new MemoryGuard(new Memory(1000, () -> 0), () -> 0, _ -> false));
   private long nowMicros = 1_000_000_000;
   private final NodeFeed feed =
       new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> nowMicros, () -> false);

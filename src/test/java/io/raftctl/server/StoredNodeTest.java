@@ -24,6 +24,7 @@ import io.raftctl.service.TestAccess;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.Values;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -141,6 +142,24 @@ class StoredNodeTest {
     @Override
     public boolean frees(byte[] command) {
       return store.frees(command);
+    }
+
+    @Override
+    public boolean isWaiting() {
+      return false;
+    }
+
+    @Override
+    public void keepValuesIn(Values values) {}
+
+    @Override
+    public long heapBytes() {
+      return 0;
+    }
+
+    @Override
+    public void discardState() {
+      throw new AssertionError("its state is small");
     }
 
     @Override

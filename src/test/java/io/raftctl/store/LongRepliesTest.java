@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,8 @@ class LongRepliesTest {
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
     }
     bytes[bytes.length - 1] = (byte) 0xe2; // The last character is incomplete.
-    Iterable<String> reply = LongReplies.value(Bytes.wrap(bytes));
+    Iterable<String> reply =
+        LongReplies.value(KeyValue.put(null, Bytes.of("k"), Bytes.wrap(bytes), 1, 0));
     assertThat(String.join("", reply)).isEqualTo(Bytes.wrap(bytes).text());
     assertThat(reply)
         .hasSizeGreaterThan(2)

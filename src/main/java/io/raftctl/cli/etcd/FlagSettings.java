@@ -185,10 +185,12 @@ final class FlagSettings {
     return (int) flags.number(flag, flags.has(flag) ? 0 : 1, 0, Integer.MAX_VALUE);
   }
 
-  /// Without a quota, the memory of the node is the limit.
+  /// As in etcd, 0 means 2 GiB, and a negative number no quota. Releases before 0.5.0 had no
+  /// default quota, so the default is never less than the size that their heap could hold.
   private static long quotaBytes(FlagValues flags) {
     long bytes = flags.number("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
-    return bytes > 0 ? bytes : Long.MAX_VALUE;
+    long byDefault = Math.max(2L << 30, Runtime.getRuntime().maxMemory() / 3 * 2);
+    return bytes == 0 ? byDefault : bytes > 0 ? bytes : Long.MAX_VALUE;
   }
 
   /// raftctl signs logins with its own key, so only the `ttl` of a JSON Web Token counts.

@@ -116,9 +116,11 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
   ///
   /// @return the name of the cluster
   String copy(String token, NodeId id) throws IOException {
-    EtcdSnapshot.Content content = ofEtcd.content();
-    String cluster = InitialMembers.legalName(token + "-" + RestoredDirectory.fingerprint(content));
-    var _ = new NewNode(data(), cluster, id, RestoreOptions.NONE).createFrom(content);
+    String cluster;
+    try (EtcdSnapshot.Content content = ofEtcd.content()) {
+      cluster = InitialMembers.legalName(token + "-" + RestoredDirectory.fingerprint(content));
+      var _ = new NewNode(data(), cluster, id, RestoreOptions.NONE).createFrom(content);
+    }
     if (!Files.exists(root().resolve(COPY), LinkOption.NOFOLLOW_LINKS)) {
       Files.createSymbolicLink(root().resolve(COPY), root().relativize(data()));
     }
@@ -137,8 +139,10 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
     }
     String problem = "%s is newer than the data in %s".formatted(ofEtcd.database(), data());
     String hint = "to start from that snapshot, restore it into an empty --data-dir";
-    if (!cluster.contains(RestoredDirectory.fingerprint(ofEtcd.content()))) {
-      throw ClusterException.local(problem, hint);
+    try (EtcdSnapshot.Content content = ofEtcd.content()) {
+      if (!cluster.contains(RestoredDirectory.fingerprint(content))) {
+        throw ClusterException.local(problem, hint);
+      }
     }
     log.accept(problem + ", which are used; " + hint);
   }

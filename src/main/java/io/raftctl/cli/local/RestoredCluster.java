@@ -13,7 +13,6 @@ import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -44,12 +43,11 @@ final class RestoredCluster implements ClusterPreparation {
             "choose another --name, or remove it: raftctl local-cluster rm " + cluster.name());
       }
     }
-    try {
-      // Before the nodes get their directories.
-      EtcdSnapshot.Content ofEtcd = SnapshotFiles.requireIntact(file, name);
+    // The snapshot is checked before the nodes get their directories.
+    try (EtcdSnapshot.Content ofEtcd = SnapshotFiles.requireIntact(file, name)) {
       for (NodeDescription node : cluster.nodes()) {
         if (ofEtcd == null) {
-          try (InputStream input = new BufferedInputStream(Files.newInputStream(file))) {
+          try (InputStream input = SnapshotFiles.open(file, name)) {
             newNode(cluster, node).createFrom(input, name);
           }
         } else {

@@ -2,7 +2,7 @@ package io.raftctl.cli.snapshot;
 
 import io.raftctl.raft.Snapshot;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
-import io.raftctl.server.etcd.file.HeapRoom;
+import io.raftctl.server.etcd.file.FileValues;
 import io.raftctl.statemachine.access.AccessFormat;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.storage.snapshot.SnapshotFormat;
@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// Converts between the snapshots of etcd and those of raftctl. The keys pass through memory.
+/// Converts between the snapshots of etcd and those of raftctl. Only the keys and the small values
+/// pass through memory.
 final class EtcdSnapshots {
 
   private EtcdSnapshots() {}
@@ -52,14 +53,23 @@ final class EtcdSnapshots {
   /// Writes the keys, leases and users of a snapshot of raftctl as one of etcd.
   ///
   /// @return the snapshot that was read, with the size of the one that was written
-  static Snapshot convert(SnapshotReader reader, OutputStream target) throws IOException {
+  /// @param scratch a directory for a temporary copy of the large values
+  static Snapshot convert(SnapshotReader reader, OutputStream target, Path scratch)
+      throws IOException {
+    try (FileValues values = FileValues.temporary(scratch)) {
+      return convert(reader, target, values);
+    }
+  }
+
+  private static Snapshot convert(SnapshotReader reader, OutputStream target, FileValues values)
+      throws IOException {
     KeySpace[] keys = {KeySpace.EMPTY};
     UserTable[] users = {UserTable.EMPTY};
     Snapshot read =
         reader.sections(
             (number, section) -> {
               if (number == SnapshotFormat.STATE) {
-                keys[0] = KeySpaceFormat.read(HeapRoom.checking(section));
+                keys[0] = KeySpaceFormat.read(values.copying(section));
               } else if (number == SnapshotFormat.TOKENS) {
                 users[0] = AccessFormat.read(new DataInputStream(section)).users();
               }

@@ -9,9 +9,11 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.storage.DataDirectory;
+import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.storage.snapshot.SnapshotFile;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.BufferedInputStream;
@@ -21,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +39,8 @@ public final class SnapshotFiles {
   }
 
   ExitCode verify(String name) throws IOException {
-    try (BufferedInputStream input = open(name)) {
-      EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name);
+    try (BufferedInputStream input = open(name);
+        EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name)) {
       if (ofEtcd != null) {
         printIntact(ofEtcd, name);
         return ExitCode.DONE;
@@ -75,8 +78,8 @@ public final class SnapshotFiles {
   }
 
   ExitCode restore(String name, NewNode node) throws IOException {
-    try (BufferedInputStream input = open(name)) {
-      EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name);
+    try (BufferedInputStream input = open(name);
+        EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name)) {
       if (ofEtcd == null && !name.equals("-")) {
         requireRestorable(name, node.cluster()); // Before the directory is touched.
       }
@@ -150,7 +153,7 @@ public final class SnapshotFiles {
     JsonArray array = new JsonArray();
     for (Path file : files) {
       String name = file.getFileName().toString();
-      try (InputStream input = new BufferedInputStream(Files.newInputStream(file))) {
+      try (InputStream input = open(file, name)) {
         SnapshotReader found = read(input, name);
         Snapshot snapshot = found.snapshot();
         array.add(json(found));
@@ -181,11 +184,20 @@ public final class SnapshotFiles {
     return file == null ? new BufferedInputStream(report.console().in()) : open(file, name);
   }
 
-  private static BufferedInputStream open(Path file, String name) throws IOException {
+  /// Opens a snapshot. A checkpoint gets its values from the data directory that it is in.
+  public static BufferedInputStream open(Path file, String name) throws IOException {
     if (Files.isDirectory(file)) {
       throw new StorageException(name + " is a directory", "give a snapshot file");
     }
-    return new BufferedInputStream(Files.newInputStream(file));
+    Path directory = file.toAbsolutePath().getParent();
+    String fileName = String.valueOf(file.getFileName());
+    boolean mayBeCheckpoint =
+        directory != null && fileName.startsWith("snapshot-") && Files.isRegularFile(file);
+    return new BufferedInputStream(
+        mayBeCheckpoint
+            ? SnapshotFile.open(
+                FileDisk.openForReading(Objects.requireNonNull(directory)), fileName)
+            : Files.newInputStream(file));
   }
 
   private ExitCode missing(String name) {

@@ -47,7 +47,8 @@ final class SnapshotSave {
   /// the snapshot is missing and the exit code is not 0.
   private ExitCode toOutput(SnapshotStream stream) {
     try {
-      Snapshot _ = copy(stream, new Output(report.console()));
+      Snapshot _ =
+          copy(stream, new Output(report.console()), Path.of(System.getProperty("java.io.tmpdir")));
       return ExitCode.DONE;
     } catch (IOException e) {
       return broken(stream, e);
@@ -58,7 +59,7 @@ final class SnapshotSave {
   private ExitCode toFile(SnapshotStream stream, String name, Path file) {
     Snapshot snapshot;
     try (FileReplacement replacement = FileReplacement.of(file)) {
-      snapshot = copy(stream, replacement.content());
+      snapshot = copy(stream, replacement.content(), file.toAbsolutePath().resolveSibling("."));
       replacement.finishDurably();
     } catch (FileSystemException e) {
       return refused(why(e));
@@ -96,12 +97,15 @@ final class SnapshotSave {
     };
   }
 
-  private Snapshot copy(SnapshotStream stream, OutputStream target) throws IOException {
+  /// @param scratch a directory for a temporary file
+  private Snapshot copy(SnapshotStream stream, OutputStream target, Path scratch)
+      throws IOException {
     return InterruptibleRead.run(
         () -> {
           InputStream source = isForEtcd ? stream.bytes() : new Copying(stream.bytes(), target);
           SnapshotReader reader = new SnapshotReader(source, "the stream");
-          Snapshot snapshot = isForEtcd ? EtcdSnapshots.convert(reader, target) : reader.verify();
+          Snapshot snapshot =
+              isForEtcd ? EtcdSnapshots.convert(reader, target, scratch) : reader.verify();
           target.flush();
           return snapshot;
         });

@@ -8,6 +8,7 @@ import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.fault.Cut;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
+import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -52,6 +53,9 @@ final class FaultSchedule {
           after(random.nextLong(load.busyMicros()), () -> perform(new Action.Join(node.id())));
         }
       }
+    }
+    if (!load.named() && FigureEightSchedule.fits(config)) {
+      new FigureEightSchedule(world, RandomSources.of(world.seed(), "figure 8")).start();
     }
     if (load.faultMicrosMean() > 0) {
       planNext();

@@ -1,5 +1,7 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.node.values.ValueLoader;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
@@ -8,7 +10,9 @@ import io.raftctl.statemachine.access.AccessFormat;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
+import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotFormat;
 import io.raftctl.storage.snapshot.SnapshotReader;
@@ -33,6 +37,18 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     try (OutputStream section = writer.section(SnapshotFormat.STATE)) {
       state.machine().write(section);
     }
+    writeSessionsAndAccess(writer);
+  }
+
+  /// Writes the sections of a checkpoint.
+  void writeCheckpoint(SnapshotWriter writer) throws IOException {
+    try (OutputStream section = ValueStore.referring(new CheckpointOutput(writer))) {
+      state.machine().write(section);
+    }
+    writeSessionsAndAccess(writer);
+  }
+
+  private void writeSessionsAndAccess(SnapshotWriter writer) throws IOException {
     try (DataOutputStream section = new DataOutputStream(writer.section(SnapshotFormat.SESSIONS))) {
       state.sessions().save(section);
     }
@@ -57,14 +73,25 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
         : ConfigurationFormat.decode(configuration).formats();
   }
 
-  /// Reads snapshots of a machine's states.
+  /// Reads snapshots of a machine's states into the heap. They must not be checkpoints.
   public static SnapshotStore.Loader<AppliedState> loader(SessionMachine machine) {
-    return reader -> read(reader, machine);
+    return reader -> read(reader, machine, machine::readMachine);
   }
 
-  private static AppliedState read(SnapshotReader reader, SessionMachine machine)
-      throws IOException {
-    Sections sections = new Sections(reader.name(), machine);
+  /// Reads snapshots or checkpoints, and leaves their large values on the disk.
+  static SnapshotStore.Loader<AppliedState> loader(SessionMachine machine, ValueLoader values) {
+    return reader ->
+        read(reader, machine, section -> values.read(section, reader.isCheckpoint(), machine));
+  }
+
+  @FunctionalInterface
+  private interface StateReader {
+    StateMachine.State read(InputStream section) throws IOException;
+  }
+
+  private static AppliedState read(
+      SnapshotReader reader, SessionMachine machine, StateReader stateReader) throws IOException {
+    Sections sections = new Sections(reader.name(), machine, stateReader);
     reader.sections(sections::take);
     if (sections.state == null || sections.sessions == null) {
       throw new StorageException(reader.name() + " lacks the state or the sessions", ADVICE);
@@ -76,7 +103,7 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
         new SessionMachine.State(sections.state, sections.sessions, sections.tokens));
   }
 
-  private static void requireConfiguration(SnapshotReader reader) {
+  static void requireConfiguration(SnapshotReader reader) {
     byte[] configuration = reader.header().configuration();
     try {
       if (configuration.length > 0) {
@@ -92,11 +119,13 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
   private static final class Sections {
     private final String name;
     private final SessionMachine machine;
+    private final StateReader stateReader;
     private StateMachine.@Nullable State state;
     private @Nullable SessionTable sessions;
     private AccessTable tokens = AccessTable.EMPTY;
 
-    Sections(String name, SessionMachine machine) {
+    Sections(String name, SessionMachine machine, StateReader stateReader) {
+      this.stateReader = stateReader;
       this.name = name;
       this.machine = machine;
     }
@@ -104,15 +133,15 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     void take(int number, InputStream data) throws IOException {
       try {
         switch (number) {
-          case SnapshotFormat.STATE -> state = machine.readMachine(data);
+          case SnapshotFormat.STATE -> state = stateReader.read(data);
           case SnapshotFormat.SESSIONS -> sessions = machine.readSessions(data);
           case SnapshotFormat.TOKENS -> tokens = AccessFormat.read(new DataInputStream(data));
           default ->
               throw new StorageException(
                   name + " has the section " + number + ", which is unknown here", ADVICE);
         }
-      } catch (SnapshotDamagedException e) {
-        throw e; // Another copy may be intact.
+      } catch (SnapshotDamagedException | NoRoomException e) {
+        throw e; // Another copy may be intact, and a later attempt may find space.
       } catch (IOException e) {
         String why = e.getMessage() == null ? "it ends too early" : e.getMessage();
         throw new StorageException(name + " is intact, but cannot be read: " + why, ADVICE, e);

@@ -1,10 +1,13 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.node.values.ValueLoader;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.snapshot.SnapshotStore;
@@ -40,9 +43,14 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
   ///
   /// If no intact snapshot reaches the log, the state machine stays empty, and the core asks a peer
   /// for a snapshot ([io.raftctl.raft.repair]).
-  public Recovered recover(SessionMachine machine) {
+  public Recovered recover(SessionMachine machine, ValueStore values) {
+    if (machine.store() instanceof StoreMachine store) {
+      store.keepValuesIn(values);
+    }
+    ValueLoader loader = new ValueLoader(values);
     SnapshotStore.Loaded<AppliedState> loaded =
-        snapshots.load(log.terms().base(), AppliedState.loader(machine));
+        snapshots.load(log.terms().base(), AppliedState.loader(machine, loader));
+    loader.release();
     if (loaded == null) {
       return Recovered.NOTHING;
     }

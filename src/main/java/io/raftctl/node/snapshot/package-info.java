@@ -6,8 +6,9 @@
 ///      +---- SnapshotsHeld, ChunkStored, SnapshotReceived
 /// ```
 ///
-/// Read [io.raftctl.node.snapshot.Snapshots], then [io.raftctl.node.snapshot.AppliedState], the
-/// content of a snapshot, and [io.raftctl.node.snapshot.NodeStorage] for the start of a node.
+/// Read [io.raftctl.node.snapshot.SnapshotSaver] and [io.raftctl.node.snapshot.Snapshots], then
+/// [io.raftctl.node.snapshot.AppliedState], the content of a snapshot, and
+/// [io.raftctl.node.snapshot.NodeStorage] for the start of a node.
 ///
 /// This package starts no thread: the caller passes the executors, so that the simulator runs the
 /// same code.

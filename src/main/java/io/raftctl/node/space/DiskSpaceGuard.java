@@ -9,6 +9,7 @@ import io.raftctl.storage.LogStore;
 import io.raftctl.storage.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reserves disk space before each turn for everything that the turn may write, and tells the core
@@ -26,6 +27,7 @@ public final class DiskSpaceGuard {
 
   private final LogStore store;
   private final Runnable wantSnapshot;
+  private final BooleanSupplier valuesLackRoom;
 
   /// A received snapshot that cannot be installed until there is room, or null.
   private Input.@Nullable SnapshotReceived heldBack;
@@ -35,7 +37,9 @@ public final class DiskSpaceGuard {
   private int retries;
 
   /// @param wantSnapshot requests a snapshot as soon as possible
-  public DiskSpaceGuard(LogStore store, Runnable wantSnapshot) {
+  /// @param valuesLackRoom whether the disk is too full for large values, even if the log has space
+  public DiskSpaceGuard(LogStore store, Runnable wantSnapshot, BooleanSupplier valuesLackRoom) {
+    this.valuesLackRoom = valuesLackRoom;
     this.store = store;
     this.wantSnapshot = wantSnapshot;
   }
@@ -59,6 +63,9 @@ public final class DiskSpaceGuard {
       demand = demand.andNewLog();
     }
     DiskSpace room = store.reserve(demand);
+    if (valuesLackRoom.getAsBoolean()) {
+      room = room.reserveOnly();
+    }
     if (!room.isShort() && !wasShort) {
       return arrived;
     }
@@ -101,6 +108,9 @@ public final class DiskSpaceGuard {
       ticks = 0;
       retries++;
       store.makeRoom();
+      if (valuesLackRoom.getAsBoolean()) {
+        var _ = store.removeSpares();
+      }
       if (retries % SNAPSHOT_RETRIES == 0) {
         wantSnapshot.run();
       }

@@ -27,10 +27,10 @@ public final class HeapSizing {
 
   private static final int GARBAGE_INTERVALS = 20;
 
-  /// A marking begins when the heap has grown by this much since the last one, or by a quarter of
-  /// large data. G1 still adds regions when collections take much of the time, and only a marking
-  /// takes them back.
-  private static final long GROWTH_BYTES_MAX = 256 << 20;
+  /// A marking begins when the heap has grown by so many young generations since the last one, or
+  /// by a quarter of large data. G1 still adds regions when collections take much of the time, and
+  /// only a marking takes them back.
+  private static final int GROWTH_GENERATIONS_MAX = 2;
 
   /// A process is idle after 20 s without a collection. Periodic collections then run for 20 s.
   private static final int IDLE_INTERVALS = 40;
@@ -41,6 +41,7 @@ public final class HeapSizing {
   private final GarbageCollectorMXBean young;
   private final MemoryPoolMXBean old;
   private final int markedPercent;
+  private final long growthBytesMax;
   private long collections;
 
   /// The live data after the last marking.
@@ -74,6 +75,8 @@ public final class HeapSizing {
             .orElseThrow();
     this.markedPercent =
         Integer.parseInt(options.getVMOption("InitiatingHeapOccupancyPercent").getValue());
+    this.growthBytesMax =
+        GROWTH_GENERATIONS_MAX * Long.parseLong(options.getVMOption("MaxNewSize").getValue());
   }
 
   /// Begins on a thread of its own, if the launcher has prepared G1 for it.
@@ -86,11 +89,18 @@ public final class HeapSizing {
   private static void run() {
     LockSupport.parkNanos(INTERVAL.toNanos()); // The start of the node comes first.
     var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    HeapSizing sizing = new HeapSizing(options, HeapMemory.youngCollector().orElseThrow());
+    HeapSizing sizing = new HeapSizing(options, youngCollector());
     while (true) {
       sizing.adjust();
       LockSupport.parkNanos(INTERVAL.toNanos());
     }
+  }
+
+  private static GarbageCollectorMXBean youngCollector() {
+    return ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+        .filter(collector -> collector.getName().equals("G1 Young Generation"))
+        .findAny()
+        .orElseThrow();
   }
 
   private void adjust() {
@@ -120,7 +130,7 @@ public final class HeapSizing {
       heapAfterMarking = heap;
       peakBeforeMarking = peak;
     }
-    boolean isTooLarge = heap > heapAfterMarking + Math.max(GROWTH_BYTES_MAX, live / 4);
+    boolean isTooLarge = heap > heapAfterMarking + Math.max(growthBytesMax, live / 4);
     long atMarking = isTooLarge ? used : Math.max(used, heap * markedPercent / 100);
     // If the last marking found almost no garbage, the data grow, and the next one will find none
     // either. A heap for the earlier data would be marked a second time at once.

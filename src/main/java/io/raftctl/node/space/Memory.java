@@ -1,17 +1,26 @@
 package io.raftctl.node.space;
 
-/// The memory in which a node keeps its state.
-public interface Memory {
-  /// The part in use. It can include garbage, except right after a measurement.
-  int usedPermille();
+import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.session.SessionMachine;
+import java.util.function.LongSupplier;
 
-  /// Tries to start a measurement, and returns whether it has started. Exact memory needs none.
-  default boolean measure() {
-    return false;
+/// The heap of a node, and the part of it that the replicated state takes. That part is computed
+/// from the keys and the sessions, so it is the same on all nodes, and garbage never counts.
+///
+/// @param usedBytes only the loop's thread calls it
+public record Memory(long heapBytes, LongSupplier usedBytes) {
+  /// The heap that a node needs without any state.
+  private static final long BASE_BYTES = 12 << 20;
+
+  /// The state of a program is outside the heap, and its sessions have a limit of their own.
+  public static Memory of(SessionMachine machine, long heapBytes) {
+    StoreMachine store = machine.store();
+    return new Memory(
+        heapBytes,
+        () -> BASE_BYTES + (store == null ? 0 : store.heapBytes() + machine.sessionBytes()));
   }
 
-  /// Whether a measurement is running.
-  default boolean isMeasuring() {
-    return false;
+  int usedPermille() {
+    return (int) (usedBytes.getAsLong() * 1000 / heapBytes);
   }
 }

@@ -3,7 +3,6 @@ package io.raftctl.node.space;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Input;
-import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,27 +30,12 @@ public final class MemoryGuard {
   private static final int QUOTA_PERMILLE = 1000;
   private static final int QUOTA_ENOUGH_PERMILLE = 900;
 
-  /// 0.15 s with the default heartbeat interval of 75 ms, which has 5 ticks.
-  private static final int SAMPLE_TICKS = 10;
-
-  /// 4.5 s with the default heartbeat interval: a measurement can pause all threads for a while.
-  private static final int MEASURE_TICKS = 300;
-
-  /// Space for the entries that open a term and those that change members, but for no command.
-  private static final int RESERVE_BYTES = 4096;
-
   private final Memory memory;
   private final IntSupplier quotaPermille;
   private final Predicate<byte[]> frees;
   private boolean heapIsShort;
   private boolean quotaIsUsed;
   private boolean isFull;
-  private boolean awaitsMeasurement;
-  private int ticks;
-
-  /// Whether a new measurement may show less memory in use: the last one included commands in
-  /// progress, or entries that free memory have arrived since.
-  private boolean outdated;
 
   /// @param quotaPermille the part of its quota that the state takes; 0 without a quota
   /// @param frees whether a command leaves the state no larger than before
@@ -60,6 +44,10 @@ public final class MemoryGuard {
     this.quotaPermille = quotaPermille;
     this.frees = frees;
     sampleHeap();
+  }
+
+  public Memory memory() {
+    return memory;
   }
 
   /// Whether the node accepts at most commands that free memory. See also [#isFull()].
@@ -89,61 +77,35 @@ public final class MemoryGuard {
   /// @return the inputs for the core
   public List<Input> filter(List<Input> arrived, boolean leads, LongConsumer refuse) {
     boolean wasFull = isFull;
-    count(arrived);
+    sampleHeap();
     sampleQuota(leads);
     if (!isShort() && !wasFull) {
       return arrived;
     }
     List<Input> inputs = new ArrayList<>();
     if (isFull || wasFull) {
-      inputs.add(new Input.RoomLeft(isFull ? reserveOnly(DiskSpace.AMPLE) : DiskSpace.AMPLE));
+      inputs.add(new Input.RoomLeft(isFull ? DiskSpace.AMPLE.reserveOnly() : DiskSpace.AMPLE));
     }
     for (Input input : arrived) {
       if (input instanceof Input.RoomLeft left && isFull) {
-        inputs.add(new Input.RoomLeft(reserveOnly(left.room())));
+        inputs.add(new Input.RoomLeft(left.room().reserveOnly()));
       } else if (input instanceof Input.Propose proposal
           && leads
           && isShort()
           && !frees(proposal)) {
         refuse.accept(proposal.ticket());
       } else {
-        outdated |= mayFree(input);
+
         inputs.add(input);
       }
     }
     return inputs;
   }
 
-  private void count(List<Input> arrived) {
-    int before = ticks;
-    for (Input input : arrived) {
-      ticks += input instanceof Input.Tick ? 1 : 0;
-    }
-    if (awaitsMeasurement || ticks / SAMPLE_TICKS > before / SAMPLE_TICKS) {
-      sampleHeap();
-    }
-    if (ticks >= MEASURE_TICKS) {
-      ticks = 0;
-      if (heapIsShort && outdated) {
-        outdated = !memory.measure();
-      }
-    }
-  }
-
-  /// A sample can include much garbage, so a measurement must confirm that a limit is reached.
   private void sampleHeap() {
-    if (memory.isMeasuring()) {
-      return;
-    }
     int used = memory.usedPermille();
-    boolean wasShort = heapIsShort;
-    boolean reachesLimit = !isFull && used >= (wasShort ? FULL_PERMILLE : SHORT_PERMILLE);
-    awaitsMeasurement = reachesLimit && !awaitsMeasurement && memory.measure();
-    if (!awaitsMeasurement) {
-      heapIsShort = used >= (wasShort ? ENOUGH_PERMILLE : SHORT_PERMILLE);
-      outdated |= heapIsShort && !wasShort;
-      isFull = used >= FULL_PERMILLE;
-    }
+    heapIsShort = used >= (heapIsShort ? ENOUGH_PERMILLE : SHORT_PERMILLE);
+    isFull = used >= FULL_PERMILLE;
   }
 
   /// Only the leader refuses writes because of the quota, so only there it counts as used.
@@ -152,20 +114,8 @@ public final class MemoryGuard {
     quotaIsUsed = leads && quotaPermille.getAsInt() >= enough;
   }
 
-  private static DiskSpace reserveOnly(DiskSpace onDisk) {
-    long bytes = Math.min(onDisk.bytes(), RESERVE_BYTES);
-    return new DiskSpace(true, bytes, bytes);
-  }
-
   private boolean frees(Input.Propose proposal) {
     byte[] command = CommandEnvelope.decode(proposal.data()).machineCommand();
     return command == null || frees.test(command);
-  }
-
-  private static boolean mayFree(Input input) {
-    return input instanceof Input.Propose
-        || (input instanceof Input.Received received
-            && received.message() instanceof Message.AppendEntries append
-            && !append.entries().isEmpty());
   }
 }

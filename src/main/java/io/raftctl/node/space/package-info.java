@@ -3,7 +3,7 @@
 ///
 /// `raft.DiskSpace` describes how a node with a full disk behaves. The two guards start no thread
 /// and read no clock: they count time in the loop's ticks, so that the simulator runs the same
-/// code. `HeapMemory` starts a thread and reads a clock, so the simulator replaces it.
+/// code. `HeapSizing` has a thread of its own, and does not run there.
 @NullMarked
 package io.raftctl.node.space;
 

@@ -29,8 +29,12 @@ public final class FormatVersion {
   /// The formats that release 0.4.0 adds: the alarms of an operator.
   public static final int RELEASE_0_4 = 5;
 
+  /// The formats that release 0.5.0 adds: checkpoints, which refer to value files. They never leave
+  /// their node, but an older release could not open its data directory.
+  public static final int RELEASE_0_5 = 6;
+
   /// The newest version that this release understands.
-  public static final int NEWEST = RELEASE_0_4;
+  public static final int NEWEST = RELEASE_0_5;
 
   private FormatVersion() {}
 }

@@ -267,7 +267,8 @@ public final class Progress {
   public void tick(int roundTripTicks, int timeout) {
     timeoutTicks = timeout;
     silentTicks++;
-    boolean mayBeLoading = transfer != null && receivesParts && !silent();
+    boolean isBeingIdentified = snapshot != null && !snapshot.isIdentified();
+    boolean mayBeLoading = transfer != null && (receivesParts || isBeingIdentified) && !silent();
     transferTicks += mayBeLoading ? 1 : 0;
     stalledTicks += mayBeLoading && transferTicks % TRANSFER_TICKS != 0 ? 0 : 1;
     if (transfer != null) {

@@ -8,6 +8,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
+import io.netty.util.concurrent.PromiseNotifier;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
@@ -15,6 +17,8 @@ import io.raftctl.transport.grpc.bypass.FrameWriter;
 import io.raftctl.transport.grpc.bypass.ServerStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -212,11 +216,13 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final class LongReply implements PieceSender.Reply {
     private final int length;
     private final LazyMessage.Reader reader;
+    private final boolean readsDisk;
     private long left;
 
     LongReply(LazyMessage message) {
       this.length = (int) message.length();
       this.reader = message.reader();
+      this.readsDisk = message.readsDisk();
       this.left = FrameWriter.PREFIX_BYTES + message.length();
     }
 
@@ -233,9 +239,26 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
       if (left > length) {
         piece.writeByte(0).writeInt(length);
       }
-      reader.fill(piece);
       left -= bytes;
-      return stream.writeMessagePiece(piece);
+      if (!readsDisk) {
+        reader.fill(piece);
+        return stream.writeMessagePiece(piece);
+      }
+      ChannelPromise written = stream.channel().newPromise();
+      var _ =
+          CompletableFuture.runAsync(() -> reader.fill(piece), Thread::startVirtualThread)
+              .whenComplete((_, failure) -> execute(() -> send(piece, failure, written)));
+      return written;
+    }
+
+    /// @param failure the reason why the piece could not be filled, or null
+    private void send(ByteBuf piece, @Nullable Throwable failure, ChannelPromise written) {
+      if (failure == null && !isReleased) {
+        PromiseNotifier.cascade(stream.writeMessagePiece(piece), written);
+      } else {
+        piece.release();
+        written.tryFailure(failure == null ? new CancellationException() : failure);
+      }
     }
 
     @Override

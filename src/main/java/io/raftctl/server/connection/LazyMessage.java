@@ -5,20 +5,24 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +40,20 @@ public final class LazyMessage {
   /// The bytes before those of the parts.
   private final @Nullable Supplier<ByteBuffer> head;
 
+  /// Whether producing the bytes may wait for the disk.
+  private final boolean readsDisk;
+
   private LazyMessage(
       long length, @Nullable Supplier<ByteBuffer> head, Iterable<LazyMessage> parts) {
+    this(length, head, parts, false);
+  }
+
+  private LazyMessage(
+      long length,
+      @Nullable Supplier<ByteBuffer> head,
+      Iterable<LazyMessage> parts,
+      boolean readsDisk) {
+    this.readsDisk = readsDisk;
     this.length = length;
     this.head = head;
     this.parts = parts;
@@ -45,9 +61,32 @@ public final class LazyMessage {
 
   /// @param reply a message or a [MessageView]. For a view, this takes time for each element
   static LazyMessage ofReply(Object reply) {
-    return reply instanceof MessageView(Message rest, int number, List<?> values)
-        ? of(rest).and(repeated(number, values, LazyMessage::ofReply))
-        : of((Message) reply);
+    if (reply instanceof MessageView.StreamedBytes bytes) {
+      return new LazyMessage(bytes.length(), null, () -> piecesOf(bytes), true);
+    }
+    if (!(reply instanceof MessageView view)) {
+      return of((Message) reply);
+    }
+    LazyMessage all = of(view.rest());
+    for (Map.Entry<Integer, List<?>> field : view.lateFields().entrySet()) {
+      all = all.and(repeated(field.getKey(), field.getValue(), LazyMessage::ofReply));
+    }
+    return all;
+  }
+
+  private static Iterator<LazyMessage> piecesOf(MessageView.StreamedBytes bytes) {
+    InputStream content = bytes.content().get();
+    return IntStream.iterate(bytes.length(), left -> left > 0, left -> left - WHOLE_BYTES_MAX)
+        .mapToObj(left -> ofNext(content, Math.min(left, WHOLE_BYTES_MAX)))
+        .iterator();
+  }
+
+  private static LazyMessage ofNext(InputStream content, int length) {
+    try {
+      return ofBytes(UnsafeByteOperations.unsafeWrap(content.readNBytes(length)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The content of a field of the type `string`.
@@ -60,7 +99,8 @@ public final class LazyMessage {
         () ->
             StreamSupport.stream(pieces.spliterator(), false)
                 .map(piece -> ofBytes(ByteString.copyFromUtf8(piece)))
-                .iterator());
+                .iterator(),
+        true);
   }
 
   /// The same bytes as those of this message. Its long values are never copied as a whole.
@@ -99,14 +139,16 @@ public final class LazyMessage {
 
   /// The message that has the fields of this one and of the other one.
   public LazyMessage and(LazyMessage other) {
-    return new LazyMessage(length + other.length, null, List.of(this, other));
+    return new LazyMessage(
+        length + other.length, null, List.of(this, other), readsDisk || other.readsDisk);
   }
 
   /// The message that has this one as its only field.
   public LazyMessage asField(int number) {
     int headBytes =
         CodedOutputStream.computeTagSize(number) + CodedOutputStream.computeUInt64SizeNoTag(length);
-    return new LazyMessage(headBytes + length, () -> fieldHead(number, headBytes), List.of(this));
+    return new LazyMessage(
+        headBytes + length, () -> fieldHead(number, headBytes), List.of(this), readsDisk);
   }
 
   private ByteBuffer fieldHead(int number, int headBytes) {
@@ -128,8 +170,19 @@ public final class LazyMessage {
   private static <T> LazyMessage repeated(
       int number, List<T> values, Function<? super T, LazyMessage> element) {
     Function<T, LazyMessage> field = value -> element.apply(value).asField(number);
-    long length = values.stream().mapToLong(value -> field.apply(value).length).sum();
-    return new LazyMessage(length, null, () -> values.stream().map(field).iterator());
+    long length = 0;
+    boolean readsDisk = false;
+    for (T value : values) {
+      LazyMessage one = field.apply(value);
+      length += one.length;
+      readsDisk |= one.readsDisk;
+    }
+    return new LazyMessage(length, null, () -> values.stream().map(field).iterator(), readsDisk);
+  }
+
+  /// Whether the thread that serves the sockets must leave the [#reader] to another one.
+  boolean readsDisk() {
+    return readsDisk;
   }
 
   public long length() {

@@ -2,21 +2,32 @@ package io.raftctl.server.connection;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import java.io.InputStream;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// Stands for a message with a long list, whose elements are made only while they are encoded. A
-/// method of gRPC may send it in place of the message.
+/// Stands for a message with long fields, whose content is made only while it is encoded. A method
+/// of gRPC may send it in place of the message.
 ///
-/// @param rest the message without that field
-/// @param number the number of the field
-/// @param values messages or views; one if the field is not repeated
-public record MessageView(Message rest, int number, List<?> values) {
+/// @param rest the message without these fields
+/// @param lateFields their content by their numbers: messages, views or [StreamedBytes]; one
+///   element if the field is not repeated
+public record MessageView(Message rest, SortedMap<Integer, List<?>> lateFields) {
   /// A list up to this length is not worth a view.
   public static final int SHORT_LIST_MAX = 64;
+
+  /// The content of a field of the type `bytes`, which is read from the disk.
+  public record StreamedBytes(int length, Supplier<InputStream> content) {}
+
+  /// A view with one late field.
+  public MessageView(Message rest, int number, List<?> values) {
+    this(rest, new TreeMap<>(Map.of(number, values)));
+  }
 
   /// @param source must not change
   /// @param element makes a message or a view, each time that it is needed
@@ -40,10 +51,13 @@ public record MessageView(Message rest, int number, List<?> values) {
   /// The fields in the order of their numbers, as in [Message#getAllFields].
   public SortedMap<FieldDescriptor, Object> fields() {
     SortedMap<FieldDescriptor, Object> fields = new TreeMap<>(rest.getAllFields());
-    FieldDescriptor field = rest.getDescriptorForType().findFieldByNumber(number);
-    if (!values.isEmpty()) {
-      fields.put(field, field.isRepeated() ? values : values.getFirst());
-    }
+    lateFields.forEach(
+        (number, values) -> {
+          FieldDescriptor field = rest.getDescriptorForType().findFieldByNumber(number);
+          if (!values.isEmpty()) {
+            fields.put(field, field.isRepeated() ? values : values.getFirst());
+          }
+        });
     return fields;
   }
 }

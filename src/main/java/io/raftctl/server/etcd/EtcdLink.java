@@ -104,6 +104,12 @@ public final class EtcdLink implements LeaderLink {
   }
 
   @Override
+  public CompletableFuture<Result.Range> readStale(Forwarding to, Request.Range range) {
+    var request = ForwardedMessages.range(range).toBuilder().setSerializable(true).build();
+    return send(to, KVGrpc.getRangeMethod(), request).thenApply(ForwardedMessages::result);
+  }
+
+  @Override
   public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return send(to, LeaseGrpc.getLeaseKeepAliveMethod(), request)

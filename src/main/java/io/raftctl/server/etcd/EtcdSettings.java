@@ -86,11 +86,6 @@ public record EtcdSettings(
     return !attributes.equals(MemberAttributes.NONE);
   }
 
-  /// The size of the store at which writes are refused, because of the quota or of the heap.
-  public long sizeBytesMax() {
-    return Math.min(quotaBytes, Runtime.getRuntime().maxMemory() / 3 * 2);
-  }
-
   /// The attributes of the node once it listens.
   ///
   /// @param open the addresses of [#clients], with the ports that the system has chosen

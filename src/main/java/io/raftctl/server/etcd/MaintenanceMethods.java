@@ -44,16 +44,16 @@ public final class MaintenanceMethods {
   private final StoreService store;
   private final AdminService admin;
   private final EtcdIds ids;
-  private final long sizeBytesMax;
+  private final long quotaBytes;
 
-  /// @param sizeBytesMax as in [EtcdSettings]
+  /// @param quotaBytes as in [EtcdSettings]
   public MaintenanceMethods(
-      ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long sizeBytesMax) {
+      ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long quotaBytes) {
     this.served = served;
     this.store = store;
     this.admin = admin;
     this.ids = ids;
-    this.sizeBytesMax = sizeBytesMax;
+    this.quotaBytes = quotaBytes;
   }
 
   public List<RpcMethod<?, ?>> all() {
@@ -64,10 +64,8 @@ public final class MaintenanceMethods {
         RpcMethod.unary(
             MaintenanceGrpc.getDefragmentMethod(),
             READ,
-            (caller, _) -> {
-              store.defragment(caller);
-              return completedFuture(DefragmentResponse.getDefaultInstance());
-            }),
+            (caller, _) ->
+                store.defragment(caller).thenApply(_ -> DefragmentResponse.getDefaultInstance())),
         RpcMethod.blocking(MaintenanceGrpc.getHashMethod(), READ, (caller, _) -> hash(caller)),
         RpcMethod.blocking(MaintenanceGrpc.getHashKVMethod(), READ, this::hashKeys),
         RpcMethod.unary(MaintenanceGrpc.getMoveLeaderMethod(), OPERATE, this::moveLeader),
@@ -86,7 +84,7 @@ public final class MaintenanceMethods {
             .setVersion(EtcdSettings.VERSION)
             .setStorageVersion(EtcdSettings.CLUSTER_VERSION)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
-            .setDbSizeQuota(sizeBytesMax)
+            .setDbSizeQuota(store.shownBytesMax(quotaBytes, Runtime.getRuntime().maxMemory()))
             .setDbSize(store.shownBytes())
             .setDbSizeInUse(store.shownBytes())
             .setRaftIndex(now.commitIndex())

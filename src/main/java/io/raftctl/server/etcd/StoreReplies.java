@@ -16,11 +16,14 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.Result;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Converts results of the store to messages of etcd.
 ///
 /// Replies within a transaction have a header with the revision only. The header of an inner
-/// transaction is empty, as in etcd. A reply with many keys is a [MessageView].
+/// transaction is empty, as in etcd. A reply with many keys, or with values that are still on the
+/// disk, is a [MessageView].
 final class StoreReplies {
   private StoreReplies() {}
 
@@ -32,7 +35,10 @@ final class StoreReplies {
             .setMore(result.more());
     if (isLong(result.pairs())) {
       return MessageView.of(
-          reply.build(), RangeResponse.KVS_FIELD_NUMBER, result.pairs(), StoreReplies::keyValue);
+          reply.build(),
+          RangeResponse.KVS_FIELD_NUMBER,
+          result.pairs(),
+          StoreReplies::keyValueOrView);
     }
     result.pairs().forEach(pair -> reply.addKvs(keyValue(pair)));
     return reply.build();
@@ -54,7 +60,7 @@ final class StoreReplies {
           reply.build(),
           DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
           result.previous(),
-          StoreReplies::keyValue);
+          StoreReplies::keyValueOrView);
     }
     result.previous().forEach(pair -> reply.addPrevKvs(keyValue(pair)));
     return reply.build();
@@ -63,7 +69,7 @@ final class StoreReplies {
   static Object txn(ResponseHeader header, Result.Txn result) {
     TxnResponse.Builder reply =
         TxnResponse.newBuilder().setHeader(header).setSucceeded(result.succeeded());
-    if (keyCount(result) > MessageView.SHORT_LIST_MAX) {
+    if (keyCount(result) > MessageView.SHORT_LIST_MAX || result.largeBytes() > 0) {
       return MessageView.of(
           reply.build(),
           TxnResponse.RESPONSES_FIELD_NUMBER,
@@ -74,8 +80,12 @@ final class StoreReplies {
     return reply.build();
   }
 
-  private static boolean isLong(List<?> pairs) {
-    return pairs.size() > MessageView.SHORT_LIST_MAX;
+  private static boolean isLong(List<io.raftctl.store.request.KeyValue> pairs) {
+    boolean isLong = pairs.size() > MessageView.SHORT_LIST_MAX;
+    for (int at = 0; at < pairs.size() && !isLong; at++) {
+      isLong = pairs.get(at).isLarge();
+    }
+    return isLong;
   }
 
   private static long keyCount(Result result) {
@@ -124,6 +134,31 @@ final class StoreReplies {
       reply.setPrevKv(keyValue(event.previous()));
     }
     return reply.build();
+  }
+
+  /// The same without a read from the disk.
+  static Object eventOrView(KeyChange event) {
+    if (!event.hasLargeValue()) {
+      return event(event);
+    }
+    SortedMap<Integer, List<?>> pairs = new TreeMap<>();
+    pairs.put(io.raftctl.proto.etcd.Event.KV_FIELD_NUMBER, List.of(keyValueOrView(event.pair())));
+    if (event.previous() != null) {
+      pairs.put(
+          io.raftctl.proto.etcd.Event.PREV_KV_FIELD_NUMBER,
+          List.of(keyValueOrView(event.previous())));
+    }
+    EventType type = event.pair().isDeletion() ? EventType.DELETE : EventType.PUT;
+    return new MessageView(io.raftctl.proto.etcd.Event.newBuilder().setType(type).build(), pairs);
+  }
+
+  private static Object keyValueOrView(io.raftctl.store.request.KeyValue pair) {
+    return pair.isLarge()
+        ? new MessageView(
+            keyValue(pair.withoutValue()),
+            KeyValue.VALUE_FIELD_NUMBER,
+            List.of(new MessageView.StreamedBytes(pair.valueLength(), pair::openValue)))
+        : keyValue(pair);
   }
 
   static KeyValue keyValue(io.raftctl.store.request.KeyValue pair) {

@@ -12,6 +12,7 @@ import io.raftctl.server.connection.MessageView;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.ClientApi;
+import io.raftctl.service.store.watch.KeyWatch;
 import io.raftctl.service.store.watch.WatchOptions;
 import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.service.store.watch.WatchRequest;
@@ -116,7 +117,7 @@ public final class WatchMethod {
     int first = 0;
     long bytes = 0;
     for (int next = 0; events.mayBeSplit() && next < all.size(); next++) {
-      int size = StoreReplies.event(all.get(next)).getSerializedSize();
+      long size = KeyWatch.bytes(all.get(next), true);
       bytes += size;
       if (bytes > FRAGMENT_BYTES_MAX && next > first) {
         fragments.add(fragment(events, all.subList(first, next), true));
@@ -130,9 +131,10 @@ public final class WatchMethod {
 
   private Object fragment(WatchReply.Events events, List<KeyChange> part, boolean moreFollow) {
     WatchResponse.Builder reply = reply(events.id(), events.revision()).setFragment(moreFollow);
-    if (part.size() > MessageView.SHORT_LIST_MAX) {
+    if (part.size() > MessageView.SHORT_LIST_MAX
+        || part.stream().anyMatch(KeyChange::hasLargeValue)) {
       return MessageView.of(
-          reply.build(), WatchResponse.EVENTS_FIELD_NUMBER, part, StoreReplies::event);
+          reply.build(), WatchResponse.EVENTS_FIELD_NUMBER, part, StoreReplies::eventOrView);
     }
     part.forEach(change -> reply.addEvents(StoreReplies.event(change)));
     return reply.build();

@@ -24,6 +24,7 @@ import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.transport.grpc.IoThread;
@@ -281,6 +282,16 @@ final class SubmitStream implements RequestStream<CommandBatch> {
     };
   }
 
+  private void makeReplyOrFail(LateReply read) {
+    try {
+      makeReply(read);
+    } catch (UnreadableValueException e) {
+      read.outcome.setRefused(Refused.newBuilder().setReason(String.valueOf(e.getMessage())));
+      Object batch = OutcomeBatch.newBuilder().addOutcomes(read.outcome).build();
+      io.execute(() -> sendLate(batch, read.bytes));
+    }
+  }
+
   /// Measures the text of a reply, which is made again while it is sent. Stops early if the client
   /// is gone or the text is too long.
   private void makeReply(LateReply read) {
@@ -347,7 +358,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
           caller
               .memory()
               .awaitRead(0)
-              .thenRun(() -> Thread.ofVirtual().name("reply").start(() -> makeReply(next)));
+              .thenRun(() -> Thread.ofVirtual().name("reply").start(() -> makeReplyOrFail(next)));
     } else if (!making && responses.isReady()) {
       caller.memory().endRead();
     }

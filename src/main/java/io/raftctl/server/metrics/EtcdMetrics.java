@@ -75,7 +75,7 @@ final class EtcdMetrics {
     table.gauge(
         "etcd_server_quota_backend_bytes",
         "The size at which writes are refused",
-        settings::sizeBytesMax);
+        () -> store.shownBytesMax(settings.quotaBytes(), Runtime.getRuntime().maxMemory()));
     for (String name : List.of("in_bytes", "in_use_in_bytes")) {
       table.gauge(
           "etcd_mvcc_db_total_size_" + name, "The size of keys and history", store::shownBytes);

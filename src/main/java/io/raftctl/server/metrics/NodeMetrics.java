@@ -3,7 +3,7 @@ package io.raftctl.server.metrics;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.node.space.HeapMemory;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.server.NodeCertificates;
 import io.raftctl.server.NodeServices;
@@ -186,13 +186,25 @@ public final class NodeMetrics {
   }
 
   private void registerRoom(MetricTable table) {
-    HeapMemory heap = new HeapMemory();
+
     double limit = (double) Runtime.getRuntime().maxMemory();
     table.gauge("raftctl_memory_limit_bytes", "The largest heap", () -> limit);
     table.gauge(
         "raftctl_memory_used_bytes",
-        "The heap in use after collections; a leader refuses writes at two thirds of the limit",
-        heap::usedBytes);
+        "The heap that keys and sessions take; a leader refuses writes at two thirds of the limit",
+        served.node().counters()::memoryBytes);
+    table.gauge(
+        "raftctl_value_files_bytes",
+        "The size of the files with large values, including values that are no longer needed",
+        () -> ofValues(values -> values.files().bytes()));
+    table.gauge(
+        "raftctl_corrupt_values",
+        "Values that are corrupt on this disk, and not repaired yet",
+        () -> ofValues(values -> values.corrupt().count()));
+    table.counter(
+        "raftctl_repaired_values",
+        "Corrupt values that were repaired with the copy of another node",
+        () -> ofValues(values -> values.corrupt().repaired()));
     table.gauge(
         "raftctl_disk_full",
         "1 if the disk is full, and the node takes no commands",
@@ -201,6 +213,11 @@ public final class NodeMetrics {
         "raftctl_memory_full",
         "1 if memory is full or at its quota, and the node takes at most commands that free memory",
         () -> status().memoryFull() ? 1 : 0);
+  }
+
+  private long ofValues(ToLongFunction<ValueStore> figure) {
+    ValueStore values = served.node().values();
+    return values == null ? 0 : figure.applyAsLong(values);
   }
 
   private NodeStatus status() {

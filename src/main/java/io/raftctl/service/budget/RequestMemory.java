@@ -18,6 +18,7 @@ public final class RequestMemory implements AutoCloseable {
   private final Account account;
   private @Nullable Hold read;
   private @Nullable CompletableFuture<Void> awaited;
+  private Runnable onClose = () -> {};
   private boolean isClosed;
 
   public RequestMemory(Account account) {
@@ -69,13 +70,29 @@ public final class RequestMemory implements AutoCloseable {
     }
   }
 
+  /// Releases another resource when the request ends, or at once if it has ended or never does. A
+  /// resource of an earlier call is released now.
+  public void onClose(Runnable release) {
+    Runnable due = release;
+    synchronized (this) {
+      if (!isClosed && !equals(UNLIMITED)) {
+        due = onClose;
+        onClose = release;
+      }
+    }
+    due.run();
+  }
+
   @Override
   public void close() {
     CompletableFuture<Void> abandoned;
+    Runnable release;
     synchronized (this) {
       isClosed = true;
+      release = onClose;
       abandoned = awaited;
     }
+    release.run();
     endRead();
     if (abandoned != null) {
       abandoned.cancel(false);

@@ -11,4 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /// [io.raftctl.service.LeaderForwarder.Remote], and must not wait.
 public interface LeaderLink extends LeaseLink {
   CompletableFuture<? extends Result> execute(LeaderForwarder.Forwarding to, Request request);
+
+  /// Reads from the keys that any node has, whether it leads or not.
+  CompletableFuture<Result.Range> readStale(LeaderForwarder.Forwarding to, Request.Range range);
 }

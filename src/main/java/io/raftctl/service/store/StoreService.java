@@ -1,8 +1,11 @@
 package io.raftctl.service.store;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
+import io.raftctl.api.NodeLog;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
+import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
@@ -56,6 +59,7 @@ public final class StoreService {
   private final Executor atLength;
   private final LeaseService leases;
   private final WatchService watches;
+  private final LargeResults largeResults;
 
   public StoreService(
       KeyValueStore keys,
@@ -72,6 +76,7 @@ public final class StoreService {
     this.background = background;
     this.briefly = task -> background.brieflyAfter(Duration.ZERO, task);
     this.atLength = background::soon;
+    this.largeResults = new LargeResults(node, atLength);
     this.leases = new LeaseService(store, new LeaseTimes(), admission, leader, link, background);
     this.watches =
         new WatchService(store, () -> new WatchStarts(this::newestRevision, leader), background);
@@ -91,9 +96,15 @@ public final class StoreService {
     new StoreUpkeep(store, limits, store.local()::quotaPermille, log).start(background);
   }
 
+  /// Begins to repair corrupt values with those of other nodes.
+  public void startRepairs(NodeLog log) {
+    node.onCorruptValue(new ValueRepair(node, store.local(), link, background, log)::request);
+  }
+
   /// The keys with all acknowledged writes. As in etcd, a node that has lost its leader gives its
   /// own keys, so that a cluster without a quorum can be saved.
   public CompletableFuture<KeySpace> keysForBackup(Caller caller) {
+    largeResults.keepValues(caller);
     KeySpace own = node.status().leader() == null ? store.staleKeys() : null;
     return own == null ? currentKeys(caller) : CompletableFuture.completedFuture(own);
   }
@@ -101,12 +112,33 @@ public final class StoreService {
   /// The keys of this node for a hash, which etcd gives only to root.
   public KeySpace keysToHash(Caller caller) {
     caller.permissions().requireRootIfUser();
+    largeResults.keepValues(caller);
     return localKeys();
   }
 
-  /// There is nothing to do: a node needs no more space than its keys and its log take.
-  public void defragment(Caller caller) {
+  /// Frees the disk space of this node that its keys and their history do not need.
+  public CompletableFuture<Void> defragment(Caller caller) {
     caller.permissions().requireRootIfUser();
+    SnapshotSaver saver = node.saver();
+    if (saver == null) {
+      throw new RequestException(ErrorCode.UNAVAILABLE, "the node is starting", "try again");
+    }
+    return saver
+        .defragment()
+        .exceptionally(
+            failure -> {
+              throw new RequestException(
+                  ErrorCode.UNAVAILABLE, "cannot defragment: " + failure.getMessage(), "");
+            });
+  }
+
+  /// The size at which this node refuses writes, for etcd's status and metrics. Without a quota,
+  /// that depends on the part of the data that is outside the heap.
+  public long shownBytesMax(long quotaBytes, long heapBytes) {
+    KeySpace keys = localKeys();
+    return quotaBytes < Long.MAX_VALUE
+        ? quotaBytes
+        : heapBytes / 3 * 2 + Math.max(0, keys.bytes() - keys.heapBytes());
   }
 
   /// A check for each piece of a long reply with these keys. It throws a [RequestException] once
@@ -186,12 +218,16 @@ public final class StoreService {
   private <R extends Result> CompletableFuture<R> selectWithMemory(
       Caller caller, KeySpace keys, Request request, Class<R> type) {
     long bytes = listBytes(keys, request);
-    return bytes <= SHORT_LIST_BYTES_MAX
-        ? CompletableFuture.completedFuture(select(keys, request, type))
-        : caller
-            .memory()
-            .awaitRead(bytes)
-            .thenApplyAsync(_ -> select(keys, request, type), atLength);
+    CompletableFuture<R> selected =
+        bytes <= SHORT_LIST_BYTES_MAX
+            ? CompletableFuture.completedFuture(select(keys, request, type))
+            : caller
+                .memory()
+                .awaitRead(bytes)
+                .thenApplyAsync(_ -> select(keys, request, type), atLength);
+    return store.local().values().isUsed()
+        ? selected.thenCompose(it -> largeResults.loaded(caller, it, bytes)).thenApply(type::cast)
+        : selected;
   }
 
   /// The estimated memory of the result: a reference for each key, or an object without the value.

@@ -63,9 +63,11 @@ public final class StoreUpkeep {
     }
     // As in etcd, only an operator makes room under the quota.
     boolean isShort =
-        keys.bytes() + keys.historyBytes() > share(HEAP_PERCENT_MAX)
+        keys.heapBytes() + keys.historyHeapBytes() > share(HEAP_PERCENT_MAX)
             || (status.memoryFull() && !isAtQuota);
-    if (limits.historyBytes > 0 && isShort && keys.historyBytes() > share(HISTORY_PERCENT_MIN)) {
+    if (limits.historyBytes > 0
+        && isShort
+        && keys.historyHeapBytes() > share(HISTORY_PERCENT_MIN)) {
       long revision = keys.middleOfHistory();
       String line =
           "memory is short, so the history was compacted to revision "

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A state machine that runs each request of a session at most once (thesis §6.3).
 ///
@@ -75,6 +76,21 @@ public final class SessionMachine {
   public boolean prepare(SessionCommand command) {
     byte[] bytes = command.machineCommand();
     return bytes == null || !(machine instanceof StoreMachine store) || store.prepare(bytes);
+  }
+
+  /// See [StoreMachine#isWaiting].
+  public boolean isWaiting() {
+    return machine instanceof StoreMachine store && store.isWaiting();
+  }
+
+  /// The state machine if it is the built-in store, otherwise null.
+  public @Nullable StoreMachine store() {
+    return machine instanceof StoreMachine store ? store : null;
+  }
+
+  /// The computed size of the sessions in the heap.
+  public long sessionBytes() {
+    return table.bytes();
   }
 
   private RequestState runOnce(

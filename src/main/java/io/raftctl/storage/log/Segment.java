@@ -73,42 +73,39 @@ final class Segment {
   ///
   /// @throws NoRoomException if the disk is full; then the file is removed
   static Segment create(Disk disk, long number, int bytes, int owner) throws IOException {
-    return create(disk, number, bytes, owner, () -> bytes);
+    return create(disk, number, bytes, owner, new Filling(() -> bytes, false));
   }
 
   /// The same while another thread uses the log.
   ///
   /// The segment is synced piece by piece, because a sync of the log has to wait for the current
   /// piece.
-  ///
-  /// @param pieceBytes the size of the current piece, which may change; a piece has at least 1 MiB
-  static Segment create(Disk disk, long number, int bytes, int owner, IntSupplier pieceBytes)
+
+  static Segment create(Disk disk, long number, int bytes, int owner, Filling filling)
       throws IOException {
     if (disk.list().contains(SegmentName.TEMPORARY)) {
       disk.remove(SegmentName.TEMPORARY);
     }
     Disk.File file = disk.create(SegmentName.TEMPORARY);
-    return create(disk, file, SegmentName.TEMPORARY, number, bytes, owner, pieceBytes);
+    return create(disk, file, SegmentName.TEMPORARY, number, bytes, owner, filling);
   }
 
   /// The same with an existing file that is empty, or has that size and is not needed any more.
   ///
   /// @param name the name of the file
   static Segment create(
-      Disk disk,
-      Disk.File file,
-      String name,
-      long number,
-      int bytes,
-      int owner,
-      IntSupplier pieceBytes)
+      Disk disk, Disk.File file, String name, long number, int bytes, int owner, Filling filling)
       throws IOException {
     ByteBuffer header =
         ControlBlock.seal(
             ControlBlock.begin(MAGIC, VERSION).putLong(number).putLong(bytes).putInt(owner));
     Segment segment = new Segment(number, file, bytes, header);
     try {
-      segment.fill(pieceBytes);
+      if (filling.allocates() && file.allocateZeros(bytes)) {
+        segment.writeHeaders();
+      } else {
+        segment.fill(filling.pieceBytes());
+      }
       disk.rename(name, SegmentName.of(number));
     } catch (NoRoomException e) {
       file.close(); // A removed file takes up space while it is open.
@@ -117,6 +114,13 @@ final class Segment {
     }
     disk.syncDirectory();
     return segment;
+  }
+
+  private void writeHeaders() throws IOException {
+    for (int place : headerPlaces()) {
+      file.write(header.duplicate().clear(), place);
+    }
+    file.sync();
   }
 
   private void fill(IntSupplier pieceBytes) throws IOException {

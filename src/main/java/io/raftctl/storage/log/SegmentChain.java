@@ -36,6 +36,9 @@ final class SegmentChain {
   /// The error if the disk was too full to create the next segment; null after a success.
   private @Nullable NoRoomException refusal;
 
+  /// See [Filling#allocates]; decided by the use of the last full segment.
+  private volatile boolean allocates;
+
   /// Held while files are removed, so that nothing is removed after this is closed.
   private final Object front = new Object();
 
@@ -317,6 +320,11 @@ final class SegmentChain {
     takePrepared();
   }
 
+  /// Notes how a segment was used, before the log leaves it.
+  void filled(Segment full, int records, int syncs) {
+    allocates = Filling.favoursAllocation(full, records, syncs);
+  }
+
   /// The empty segment after `current`, with space for a record of `length` bytes.
   Segment after(Segment current, int length) throws IOException {
     long number = current.number() + 1;
@@ -411,9 +419,10 @@ final class SegmentChain {
     @Override
     public void run() {
       try {
-        segment = spares.create(number, owner, () -> pieceBytes);
+        Filling filling = new Filling(() -> pieceBytes, allocates);
+        segment = spares.create(number, owner, filling);
         if (segment == null) {
-          segment = Segment.create(disk, number, options.segmentBytes(), owner, () -> pieceBytes);
+          segment = Segment.create(disk, number, options.segmentBytes(), owner, filling);
         }
       } catch (IOException e) {
         failure = e;

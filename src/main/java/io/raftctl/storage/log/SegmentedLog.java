@@ -16,6 +16,7 @@ import io.raftctl.storage.log.RecordFormat.Position;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ public final class SegmentedLog implements LogStore {
   private final EntryReader reader;
   private final EntryRepair repair;
   private final List<DamagedEntry> damagedAtStart;
+
+  /// The syncs since the current segment was begun.
+  private final AtomicInteger segmentSyncs = new AtomicInteger();
 
   /// Held by the thread that syncs.
   private final Object syncLock = new Object();
@@ -323,6 +327,10 @@ public final class SegmentedLog implements LogStore {
   /// @param last the last entry before the next segment
   /// @return the position of the start record in the next segment
   private long roll(EntryId last, int length) throws IOException {
+    int syncs = segmentSyncs.getAndSet(0);
+    if (length > 0) {
+      chain.filled(writer.segment(), writer.records(), syncs);
+    }
     Segment next = chain.after(writer.segment(), length);
     writer.putRoll(durable);
     writer.flush();
@@ -381,6 +389,7 @@ public final class SegmentedLog implements LogStore {
     }
     syncRepaired();
     if (target != durable) {
+      segmentSyncs.incrementAndGet();
       syncSegments(Position.segment(target));
       headerCopies.write(target);
       // No later sync would include the copies in full segments.

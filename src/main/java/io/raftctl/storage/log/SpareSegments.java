@@ -5,7 +5,6 @@ import io.raftctl.storage.NoRoomException;
 import java.io.IOException;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Removed segments that are kept for reuse, in files `spare-00000003`. Their blocks are allocated,
@@ -62,14 +61,14 @@ final class SpareSegments {
 
   /// Creates the segment `number` from a spare; null if there is none.
   ///
-  /// @param pieceBytes see [Segment#create]
+
   /// @throws NoRoomException if even existing blocks cannot be written, because the file system
   ///   copies on write; then the spare is removed
-  @Nullable Segment create(long number, int owner, IntSupplier pieceBytes) throws IOException {
+  @Nullable Segment create(long number, int owner, Filling filling) throws IOException {
     while (!names.isEmpty()) {
       String name = names.removeFirst();
       if (size(name) == bytes) {
-        return Segment.create(disk, disk.open(name), name, number, bytes, owner, pieceBytes);
+        return Segment.create(disk, disk.open(name), name, number, bytes, owner, filling);
       }
       disk.remove(name); // Segments had another size before.
     }

@@ -78,14 +78,34 @@ public final class SnapshotFormat {
 
   private SnapshotFormat() {}
 
-  static byte[] encode(SnapshotHeader header) {
+  /// Fills in the head of a chunk whose data end at the position of the buffer.
+  ///
+  /// @param position where in the stream the chunk begins
+  static void sealChunk(ByteBuffer chunk, int section, long position) {
+    chunk.putInt(4, chunk.position() - CHUNK_HEAD).putInt(8, section).putLong(12, position);
+    chunk.putInt(0, checksumOfChunk(chunk));
+  }
+
+  /// Checks a chunk whose data end at the position of the buffer.
+  static boolean isChunkIntact(ByteBuffer chunk, long position) {
+    return chunk.getInt(0) == checksumOfChunk(chunk) && chunk.getLong(12) == position;
+  }
+
+  private static int checksumOfChunk(ByteBuffer chunk) {
+    CRC32C crc = new CRC32C();
+    crc.update(chunk.slice(4, chunk.position() - 4));
+    return (int) crc.getValue();
+  }
+
+  /// @param version [#VERSION], or that of a checkpoint
+  static byte[] encode(SnapshotHeader header, int version) {
     byte[] cluster = header.cluster().getBytes(StandardCharsets.UTF_8);
     byte[] configuration = header.configuration();
     int length = HEADER_BEGINNING + 16 + 8 + cluster.length + configuration.length + 4;
     ByteBuffer buffer =
         ByteBuffer.allocate(length)
             .putLong(MAGIC)
-            .putInt(VERSION)
+            .putInt(version)
             .putInt(length)
             .putLong(header.last().index())
             .putLong(header.last().term())
@@ -110,10 +130,10 @@ public final class SnapshotFormat {
       throw new SnapshotDamagedException(name, 0, "the checksum of the header does not match");
     }
     int version = buffer.getInt(VERSION_AT);
-    if (version != VERSION) {
+    if (version != VERSION && version != CheckpointFormat.VERSION) {
       throw new StorageException(
           "%s has the format version %d, and this raftctl knows version %d"
-              .formatted(name, version, VERSION),
+              .formatted(name, version, CheckpointFormat.VERSION),
           "use the version of raftctl that wrote it");
     }
     long index = buffer.getLong();

@@ -1,8 +1,10 @@
 package io.raftctl.storage.snapshot;
 
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.values.CorruptValueException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -17,6 +19,7 @@ public final class SnapshotReader {
   private final CRC32C crc = new CRC32C();
   private final CRC32C whole = new CRC32C();
   private final SnapshotHeader header;
+  private final boolean isCheckpoint;
   private long position;
   private long chunks;
   private @Nullable Snapshot snapshot;
@@ -40,9 +43,27 @@ public final class SnapshotReader {
   /// @throws SnapshotDamagedException if this is no snapshot, or its header is not intact
   /// @throws StorageException if its version is unknown
   public SnapshotReader(InputStream source, String name) throws IOException {
+    this(source, name, false);
+  }
+
+  /// @param takesCheckpoint whether the stream may be a checkpoint
+  SnapshotReader(InputStream source, String name, boolean takesCheckpoint) throws IOException {
     this.source = source;
     this.name = name;
-    this.header = readHeader();
+    byte[] bytes = readHeader();
+    this.header = SnapshotFormat.decode(bytes, name);
+    this.isCheckpoint =
+        ByteBuffer.wrap(bytes).getInt(SnapshotFormat.VERSION_AT) == CheckpointFormat.VERSION;
+    if (isCheckpoint && !takesCheckpoint) {
+      throw new StorageException(
+          name + " lacks the large values, which are in other files of its data directory",
+          "name the file in that directory, or make a backup with 'raftctl snapshot save'");
+    }
+  }
+
+  /// Whether the section with the state is to be read by a [CheckpointInput].
+  public boolean isCheckpoint() {
+    return isCheckpoint;
   }
 
   public SnapshotHeader header() {
@@ -72,14 +93,30 @@ public final class SnapshotReader {
     return end();
   }
 
-  /// The same without using the data.
+  /// Receives a chunk, and its position in the stream.
+  @FunctionalInterface
+  interface Chunks {
+    void chunk(int section, long position, ByteBuffer data) throws IOException;
+  }
+
+  /// Like [#sections], chunk by chunk.
+  Snapshot chunks(Chunks taker) throws IOException {
+    long begin = position;
+    for (nextChunk(); section != SnapshotFormat.END; nextChunk()) {
+      taker.chunk(section, begin, chunk);
+      begin = position;
+    }
+    return end();
+  }
+
+  /// Reads everything after the header without using the data.
   public Snapshot verify() throws IOException {
     return sections((_, _) -> {});
   }
 
   /// Reads only the header and the trailer of a file.
   static Snapshot peek(Disk.File file, String name) throws IOException {
-    SnapshotReader front = new SnapshotReader(new FileInput(file), name);
+    SnapshotReader front = new SnapshotReader(new FileInput(file), name, true);
     long bytes = file.size();
     ByteBuffer trailer = ByteBuffer.allocate(SnapshotFormat.TRAILER);
     long begin = Math.max(0, bytes - SnapshotFormat.TRAILER);
@@ -98,10 +135,11 @@ public final class SnapshotReader {
       throw new SnapshotDamagedException(name, begin, "its end is not intact");
     }
     int checksum = trailer.getInt(SnapshotFormat.CHUNK_HEAD);
-    return new Snapshot(front.header().last(), bytes, checksum);
+    EntryId last = front.header().last();
+    return front.isCheckpoint ? Snapshot.unidentified(last) : new Snapshot(last, bytes, checksum);
   }
 
-  private SnapshotHeader readHeader() throws IOException {
+  private byte[] readHeader() throws IOException {
     byte[] beginning = bytes(SnapshotFormat.HEADER_BEGINNING);
     ByteBuffer fields = ByteBuffer.wrap(beginning);
     if (fields.getLong() != SnapshotFormat.MAGIC) {
@@ -112,8 +150,7 @@ public final class SnapshotReader {
       throw new SnapshotDamagedException(name, 0, "the header is not intact");
     }
     byte[] rest = bytes(length - beginning.length);
-    byte[] all = ByteBuffer.allocate(length).put(beginning).put(rest).array();
-    return SnapshotFormat.decode(all, name);
+    return ByteBuffer.allocate(length).put(beginning).put(rest).array();
   }
 
   /// Reads the next chunk into `chunk`.
@@ -124,7 +161,8 @@ public final class SnapshotReader {
     ByteBuffer fields = ByteBuffer.wrap(head);
     int checksum = fields.getInt();
     int length = fields.getInt();
-    if (length < 0 || length > SnapshotFormat.CHUNK_BYTES_MAX) {
+    int max = isCheckpoint ? CheckpointFormat.CHUNK_BYTES_MAX : SnapshotFormat.CHUNK_BYTES_MAX;
+    if (length < 0 || length > max) {
       throw new SnapshotDamagedException(name, begin, "the length of a chunk is impossible");
     }
     byte[] data = bytes(length);
@@ -169,8 +207,8 @@ public final class SnapshotReader {
 
   private byte[] bytes(int length) throws IOException {
     try {
-      byte[] bytes = source.readNBytes(length);
-      if (bytes.length < length) {
+      byte[] bytes = new byte[length];
+      if (source.readNBytes(bytes, 0, length) < length) {
         throw damaged("the file ends too early");
       }
       whole.update(bytes, 0, length);
@@ -178,6 +216,8 @@ public final class SnapshotReader {
       return bytes;
     } catch (SnapshotDamagedException e) {
       throw e;
+    } catch (CorruptValueException e) {
+      throw new SnapshotDamagedException(name, e);
     } catch (IOException e) {
       throw new SnapshotDamagedException(name, position, e);
     }

@@ -4,7 +4,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.StorageException;
-import java.io.BufferedInputStream;
+import io.raftctl.storage.values.ValueFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshots of a data directory: the newest one, and the one before it in case the newest is
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// incoming-1234-5-98765-0a1b2c3d      being received: index, term, length, checksum
 /// snapshot-0000000000001234.damaged   found damaged, kept until the next snapshot
 /// ```
+///
+/// A snapshot may be a checkpoint, which refers to value files ([CheckpointFormat]). Its length and
+/// checksum are unknown until a peer needs it ([#identify]).
 ///
 /// A snapshot gets its name after all of it is written and synced, and is used only after the
 /// directory is synced too. So a file of that name is complete, or was damaged later. A crash
@@ -47,10 +51,11 @@ public final class SnapshotStore {
   private static final int INDEX_DIGITS_MAX = 18; // A long holds any number of 18 digits.
   private static final String TEMPORARY = "snapshot.tmp";
   private static final String DAMAGED = ".damaged";
-  private static final int BUFFER_BYTES = 64 << 10;
 
   private final Disk disk;
   private final String cluster;
+  private final ValueFiles values;
+  private final Checkpoints checkpoints;
 
   /// In the order of their last entries. The list is replaced, never changed, and only while
   /// `damaged` is locked. So the node can read it in each turn without a lock.
@@ -85,6 +90,8 @@ public final class SnapshotStore {
   private SnapshotStore(Disk disk, String cluster) {
     this.disk = disk;
     this.cluster = cluster;
+    this.values = new ValueFiles(disk);
+    this.checkpoints = new Checkpoints(disk, values);
   }
 
   /// Opens the snapshots of a directory, and removes an unfinished one that a crash has left.
@@ -126,9 +133,11 @@ public final class SnapshotStore {
   public static <T> Loaded<T> inspect(Disk disk, String cluster, String name, Loader<T> loader)
       throws IOException {
     SnapshotStore store = new SnapshotStore(disk, cluster);
-    Loaded<T> loaded = store.read(name, loader);
-    store.requireInPlace(name, loaded.snapshot);
-    return loaded;
+    try (InputStream input = SnapshotFile.open(disk, name)) {
+      Loaded<T> loaded = store.read(input, name, loader);
+      store.requireInPlace(name, loaded.snapshot);
+      return loaded;
+    }
   }
 
   static String name(EntryId last) {
@@ -153,6 +162,27 @@ public final class SnapshotStore {
     return snapshots;
   }
 
+  public ValueFiles values() {
+    return values;
+  }
+
+  /// The value files to which the checkpoints refer.
+  public SortedSet<Integer> valueFiles() {
+    return checkpoints.valueFiles();
+  }
+
+  /// The size of a snapshot's file, which is smaller than the snapshot if it is a checkpoint.
+  public long fileBytes(Snapshot snapshot) {
+    Checkpoint checkpoint = checkpoints.get(name(snapshot.last()));
+    return checkpoint == null ? snapshot.bytes() : checkpoint.fileBytes();
+  }
+
+  /// The size of a snapshot with all its values, even if it is not identified yet.
+  public long wholeBytes(Snapshot snapshot) {
+    Checkpoint checkpoint = checkpoints.get(name(snapshot.last()));
+    return checkpoint == null ? snapshot.bytes() : checkpoint.snapshotBytes();
+  }
+
   /// Loads the newest intact snapshot at a start. Damaged ones are renamed if the log goes back far
   /// enough to do without them.
   ///
@@ -163,9 +193,11 @@ public final class SnapshotStore {
   ///   nothing is changed
   public <T> @Nullable Loaded<T> load(EntryId base, Loader<T> loader) {
     try {
-      List<String> found = new ArrayList<>();
+      List<String> found = checkpoints.find(names(disk));
+      List<String> candidates = names(disk).stream().filter(name -> !found.contains(name)).toList();
+      removeLeftoverValues(candidates, found.isEmpty());
       Loaded<T> loaded = null;
-      for (String name : names(disk).reversed()) {
+      for (String name : candidates.reversed()) {
         try {
           Loaded<T> newest = loaded == null ? read(name, loader) : loaded;
           Snapshot held = loaded == null ? newest.snapshot : peek(name);
@@ -191,17 +223,50 @@ public final class SnapshotStore {
     }
   }
 
+  /// Removes the value files that were written after the last checkpoint. The node writes their
+  /// values again, and may need their space for that. A damaged snapshot may refer to any file, so
+  /// nothing is removed while there is one.
+  private void removeLeftoverValues(List<String> names, boolean areCheckpointsIntact)
+      throws IOException {
+    try {
+      for (String name : names) {
+        var _ = peek(name);
+      }
+    } catch (SnapshotDamagedException e) {
+      return;
+    }
+    if (areCheckpointsIntact && disk.list().stream().noneMatch(name -> name.endsWith(DAMAGED))) {
+      values.keepOnly(valueFiles(), values.beginRound());
+      values.removeUnused();
+    }
+  }
+
   /// Writes a snapshot. It survives a crash once this returns.
   ///
   /// @throws IOException if the disk refuses; then the unfinished file is removed if possible
   public Snapshot save(EntryId last, byte[] configuration, Body body) throws IOException {
+    Snapshot snapshot = write(last, configuration, SnapshotFormat.VERSION, body);
+    publish(TEMPORARY, snapshot, null);
+    return snapshot;
+  }
+
+  /// The same for a checkpoint, whose values must be synced.
+  ///
+  /// @param body writes the state to a [CheckpointOutput]
+  public void saveCheckpoint(EntryId last, byte[] configuration, Body body) throws IOException {
+    var _ = write(last, configuration, CheckpointFormat.VERSION, body);
+    publish(TEMPORARY, Snapshot.unidentified(last), SnapshotFile.scan(disk, TEMPORARY));
+  }
+
+  private Snapshot write(EntryId last, byte[] configuration, int version, Body body)
+      throws IOException {
     removeIfThere(TEMPORARY);
     Snapshot snapshot;
     boolean complete = false;
     try (Disk.File file = disk.create(TEMPORARY)) {
       FileOutput output = new FileOutput(file, () -> interrupted);
       SnapshotWriter writer =
-          new SnapshotWriter(output, new SnapshotHeader(last, cluster, configuration));
+          new SnapshotWriter(output, new SnapshotHeader(last, cluster, configuration), version);
       body.write(writer);
       snapshot = writer.finish();
       output.flush();
@@ -212,8 +277,32 @@ public final class SnapshotStore {
         removeQuietly(TEMPORARY);
       }
     }
-    publish(TEMPORARY, snapshot);
     return snapshot;
+  }
+
+  /// Computes the length and the checksum of a checkpoint, which takes a read of all its values.
+  /// [#snapshots] has them afterwards.
+  ///
+  /// @throws CorruptValueException if a value is not intact
+  /// @throws SnapshotDamagedException if the checkpoint is not intact
+  public void identify(Snapshot snapshot) throws IOException {
+    String name = name(snapshot.last());
+    Checkpoint checkpoint = checkpoints.get(name);
+    if (checkpoint != null) {
+      int checksum = checkpoints.checksum(name, checkpoint, () -> interrupted);
+      replace(snapshot, new Snapshot(snapshot.last(), checkpoint.snapshotBytes(), checksum));
+    }
+  }
+
+  /// Forgets the length and the checksum of a checkpoint, which ends its transfers.
+  public void forgetIdentity(Snapshot snapshot) {
+    replace(snapshot, Snapshot.unidentified(snapshot.last()));
+  }
+
+  private void replace(Snapshot old, Snapshot next) {
+    synchronized (damaged) {
+      snapshots = snapshots.stream().map(held -> held.equals(old) ? next : held).toList();
+    }
   }
 
   /// Reads a part of a snapshot, for a peer.
@@ -221,13 +310,27 @@ public final class SnapshotStore {
   /// @throws IOException if it cannot be read or does not exist any more
   public byte[] read(Snapshot snapshot, long position, int length) throws IOException {
     byte[] data = new byte[length];
-    try (Disk.File file = disk.open(name(snapshot.last()))) {
-      if (file.read(ByteBuffer.wrap(data), position) < length) {
-        throw new SnapshotDamagedException(
-            name(snapshot.last()), position, "the file ends too early");
+    String name = name(snapshot.last());
+    synchronized (checkpoints) { // Otherwise a checkpoint could replace the file meanwhile.
+      Checkpoint checkpoint = checkpoints.get(name);
+      if (checkpoint == null) {
+        readFile(name, position, ByteBuffer.wrap(data));
+      } else if (checkpoint.snapshotBytes() == snapshot.bytes()) {
+        checkpoints.read(name, checkpoint, position, snapshot.checksum(), ByteBuffer.wrap(data));
+      } else {
+        throw new IOException(name + " was replaced");
       }
     }
     return data;
+  }
+
+  private void readFile(String name, long position, ByteBuffer target) throws IOException {
+    try (Disk.File file = disk.open(name)) {
+      int length = target.remaining();
+      if (file.read(target, position) < length) {
+        throw new SnapshotDamagedException(name, position, "the file ends too early");
+      }
+    }
   }
 
   /// Reads a whole snapshot to check that it is intact.
@@ -236,7 +339,7 @@ public final class SnapshotStore {
   public void verify(Snapshot snapshot) throws IOException {
     String name = name(snapshot.last());
     Snapshot found = read(name, SnapshotReader::verify).snapshot;
-    if (!found.equals(snapshot)) {
+    if (found.isIdentified() && !found.equals(snapshot)) {
       throw new SnapshotDamagedException(name, 0, "another snapshot is in its place");
     }
   }
@@ -256,9 +359,20 @@ public final class SnapshotStore {
     setAside(name(snapshot.last()));
   }
 
+  /// Renames all checkpoints, because a value that they need is lost for good. The next start
+  /// applies the whole log, or requests a snapshot from a peer.
+  public void setAsideCheckpoints() throws IOException {
+    for (Snapshot snapshot : snapshots) {
+      if (checkpoints.get(name(snapshot.last())) != null) {
+        setAside(snapshot);
+      }
+    }
+  }
+
   private void setAside(String name) throws IOException {
     disk.rename(name, name + DAMAGED);
     disk.syncDirectory();
+    checkpoints.removed(name);
   }
 
   private void setAsideDamaged() throws IOException {
@@ -305,7 +419,7 @@ public final class SnapshotStore {
       }
       received.close();
       incoming = null;
-      publish(received.name(), snapshot);
+      publish(received.name(), snapshot, null);
       return loaded;
     } catch (SnapshotDamagedException e) {
       abandonIncoming();
@@ -313,11 +427,21 @@ public final class SnapshotStore {
     }
   }
 
+  /// Reads a snapshot of this directory again.
+  public <T> T reload(EntryId last, Loader<T> loader) throws IOException {
+    return read(name(last), loader).value;
+  }
+
   /// Removes all snapshots except the newest two, and all files that were renamed as damaged.
   public void removeOld() throws IOException {
+    removeAllBut(2);
+  }
+
+  /// The same, but only so many snapshots remain.
+  public void removeAllBut(int kept) throws IOException {
     List<Snapshot> old;
     synchronized (damaged) {
-      int count = Math.max(0, snapshots.size() - 2);
+      int count = Math.max(0, snapshots.size() - kept);
       old = snapshots.subList(0, count);
       snapshots = List.copyOf(snapshots.subList(count, snapshots.size()));
     }
@@ -331,6 +455,7 @@ public final class SnapshotStore {
     if (!names.isEmpty()) {
       disk.syncDirectory();
     }
+    names.forEach(checkpoints::removed);
   }
 
   /// Whether a snapshot was received in part, and another one on this disk has all its entries. The
@@ -355,10 +480,10 @@ public final class SnapshotStore {
     interrupted = true;
   }
 
-  /// Closes the file that is being received.
+  /// Closes the file that is being received, and the value files.
   public void close() {
     IncomingSnapshot open = incoming;
-    try {
+    try (ValueFiles _ = values) {
       if (open != null) {
         open.close();
       }
@@ -367,11 +492,13 @@ public final class SnapshotStore {
     }
   }
 
-  private void publish(String temporary, Snapshot snapshot) throws IOException {
+  /// @param checkpoint null if the file has the whole snapshot
+  private void publish(String temporary, Snapshot snapshot, @Nullable Checkpoint checkpoint)
+      throws IOException {
     // Done first, because a damaged file may have the name of the new snapshot. Otherwise, the next
     // start might also count a damaged file as the second newest snapshot.
     setAsideDamaged();
-    disk.rename(temporary, name(snapshot.last()));
+    checkpoints.rename(temporary, name(snapshot.last()), checkpoint);
     disk.syncDirectory();
     add(snapshot);
   }
@@ -387,17 +514,25 @@ public final class SnapshotStore {
   }
 
   private <T> Loaded<T> read(String name, Loader<T> loader) throws IOException {
-    try (Disk.File file = disk.open(name);
-        InputStream input = new BufferedInputStream(new FileInput(file), BUFFER_BYTES)) {
-      SnapshotReader reader = new SnapshotReader(input, disk + "/" + name);
-      if (!reader.header().cluster().equals(cluster)) {
-        throw new StorageException(
-            "%s/%s belongs to cluster '%s', not to '%s'"
-                .formatted(disk, name, reader.header().cluster(), cluster),
-            "start a new cluster with 'raftctl snapshot restore'");
-      }
-      T value = loader.load(reader);
-      return new Loaded<>(reader.snapshot(), value);
+    try (InputStream input = SnapshotFile.openAsItIs(disk, name)) {
+      return read(input, name, loader);
+    }
+  }
+
+  private <T> Loaded<T> read(InputStream input, String name, Loader<T> loader) throws IOException {
+    SnapshotReader reader = new SnapshotReader(input, disk + "/" + name, isName(name));
+    requireOwn(reader);
+    T value = loader.load(reader);
+    Snapshot read = reader.snapshot();
+    return new Loaded<>(reader.isCheckpoint() ? Snapshot.unidentified(read.last()) : read, value);
+  }
+
+  private void requireOwn(SnapshotReader reader) {
+    if (!reader.header().cluster().equals(cluster)) {
+      throw new StorageException(
+          "%s belongs to cluster '%s', not to '%s'"
+              .formatted(reader.name(), reader.header().cluster(), cluster),
+          "start a new cluster with 'raftctl snapshot restore'");
     }
   }
 

@@ -19,7 +19,6 @@ public final class SnapshotWriter {
   /// are small.
   private ByteBuffer chunk = ByteBuffer.allocate(CAPACITY);
 
-  private final CRC32C crc = new CRC32C();
   private final CRC32C whole = new CRC32C();
   private long position;
   private long chunks;
@@ -28,9 +27,13 @@ public final class SnapshotWriter {
   ///
   /// @param target neither flushed nor closed by this class
   public SnapshotWriter(OutputStream target, SnapshotHeader header) throws IOException {
+    this(target, header, SnapshotFormat.VERSION);
+  }
+
+  SnapshotWriter(OutputStream target, SnapshotHeader header, int version) throws IOException {
     this.target = target;
     this.header = header;
-    byte[] bytes = SnapshotFormat.encode(header);
+    byte[] bytes = SnapshotFormat.encode(header, version);
     write(bytes, bytes.length);
   }
 
@@ -54,13 +57,18 @@ public final class SnapshotWriter {
     chunk.clear().position(SnapshotFormat.CHUNK_HEAD);
   }
 
+  /// Writes a whole chunk, while no section is open.
+  void writeChunk(int section, ByteBuffer data) throws IOException {
+    int length = SnapshotFormat.CHUNK_HEAD + data.remaining();
+    chunk = chunk.capacity() < length ? ByteBuffer.allocate(length) : chunk;
+    begin();
+    chunk.put(data);
+    end(section);
+  }
+
   private void end(int section) throws IOException {
-    int length = chunk.position();
-    chunk.putInt(4, length - SnapshotFormat.CHUNK_HEAD).putInt(8, section).putLong(12, position);
-    crc.reset();
-    crc.update(chunk.array(), 4, length - 4);
-    chunk.putInt(0, (int) crc.getValue());
-    write(chunk.array(), length);
+    SnapshotFormat.sealChunk(chunk, section, position);
+    write(chunk.array(), chunk.position());
     chunks++;
   }
 
@@ -76,6 +84,7 @@ public final class SnapshotWriter {
     Section(int number) {
       this.number = number;
       begin();
+      chunk.limit(Math.min(chunk.capacity(), CAPACITY_MAX));
     }
 
     @Override
@@ -105,6 +114,7 @@ public final class SnapshotWriter {
       } else {
         end(number);
         begin();
+        chunk.limit(CAPACITY_MAX);
       }
     }
 

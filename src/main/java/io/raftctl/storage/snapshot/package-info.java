@@ -8,6 +8,9 @@
 ///           SnapshotFormat: the specification
 /// ```
 ///
+/// A node with large values writes checkpoints instead, which refer to value files: see
+/// `CheckpointFormat`.
+///
 /// Read `SnapshotFormat` first, then [io.raftctl.storage.snapshot.SnapshotStore], which describes
 /// the files in the directory and the states that a crash can leave. `Restore` creates the
 /// directory of a new cluster's node.

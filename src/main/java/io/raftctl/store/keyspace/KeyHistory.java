@@ -26,6 +26,7 @@ import org.pcollections.TreePMap;
 /// @param checkpoints all keys at some revisions. Nodes may have different ones
 /// @param recentEvents the number of events since the last checkpoint
 /// @param bytes the size of all chunks, see [Chunk#bytes]
+/// @param heapBytes the same for [Chunk#heapBytes]
 /// @param isLong whether [#LONG_BYTES_MAX] is the limit of that size, instead of [#SHORT_BYTES_MAX]
 record KeyHistory(
     TreePMap<Long, Chunk> full,
@@ -33,6 +34,7 @@ record KeyHistory(
     TreePMap<Long, KeyTree> checkpoints,
     int recentEvents,
     long bytes,
+    long heapBytes,
     boolean isLong) {
   /// A chunk takes no more events once it has this many, or this size. Together with the limits of
   /// the history, these numbers are part of the replicated state machine.
@@ -54,13 +56,18 @@ record KeyHistory(
   /// The estimated memory of an event without the previous key and value.
   private static final long EVENT_BYTES = 512;
 
+  /// The same for [Chunk#heapBytes], with the event's share of the checkpoints. It is no part of
+  /// the replicated state machine.
+  private static final long EVENT_HEAP_BYTES = 250;
+
   /// @param start the revision at which the chunk begins
   /// @param events the events after that revision
   /// @param bytes the estimated memory that is used only for the history: that of the events and
   ///   the previous values
-  record Chunk(long start, EventList events, long bytes) {
+  /// @param heapBytes the computed size of the events and the previous values in the heap
+  record Chunk(long start, EventList events, long bytes, long heapBytes) {
     static Chunk startingAt(long start) {
-      return new Chunk(start, EventList.EMPTY, 0);
+      return new Chunk(start, EventList.EMPTY, 0, 0);
     }
 
     /// The last revision whose keys the chunk has.
@@ -73,7 +80,12 @@ record KeyHistory(
     }
 
     Chunk with(List<KeyChange> more) {
-      return new Chunk(start, events.with(more), bytes + bytes(more));
+      long inHeap = heapBytes;
+      for (KeyChange event : more) {
+        KeyValue old = event.previous();
+        inHeap += EVENT_HEAP_BYTES + (old == null ? 0 : old.heapLength());
+      }
+      return new Chunk(start, events.with(more), bytes + bytes(more), inHeap);
     }
 
     private static long bytes(List<KeyChange> events) {
@@ -109,7 +121,7 @@ record KeyHistory(
   /// A history without events, which begins at this revision.
   static KeyHistory startingAt(long revision) {
     return new KeyHistory(
-        TreePMap.empty(), Chunk.startingAt(revision), TreePMap.empty(), 0, 0, false);
+        TreePMap.empty(), Chunk.startingAt(revision), TreePMap.empty(), 0, 0, 0, false);
   }
 
   /// @param follows whether the chunk follows the open one, instead of replacing it
@@ -120,14 +132,16 @@ record KeyHistory(
         checkpoints,
         recentEvents,
         bytes + next.bytes() - (follows ? 0 : open.bytes()),
+        heapBytes + next.heapBytes() - (follows ? 0 : open.heapBytes()),
         isLong);
   }
 
   /// Counts new events, and adds a checkpoint before them if one is due.
   KeyHistory counting(long last, KeyTree before, int events) {
     return recentEvents + events > CHECKPOINT_EVENTS
-        ? new KeyHistory(full, open, checkpoints.plus(last, before), events, bytes, isLong)
-        : new KeyHistory(full, open, checkpoints, recentEvents + events, bytes, isLong);
+        ? new KeyHistory(
+            full, open, checkpoints.plus(last, before), events, bytes, heapBytes, isLong)
+        : new KeyHistory(full, open, checkpoints, recentEvents + events, bytes, heapBytes, isLong);
   }
 
   /// All chunks, the oldest first.
@@ -139,7 +153,9 @@ record KeyHistory(
 
   /// The same history, which may become long.
   KeyHistory asLong() {
-    return isLong ? this : new KeyHistory(full, open, checkpoints, recentEvents, bytes, true);
+    return isLong
+        ? this
+        : new KeyHistory(full, open, checkpoints, recentEvents, bytes, heapBytes, true);
   }
 
   /// The same history, followed by a gap up to a later revision with the same keys.
@@ -181,12 +197,12 @@ record KeyHistory(
     return since;
   }
 
-  /// A revision at which a compaction drops about half of the size.
+  /// A revision at which a compaction frees about half of its heap.
   long middle() {
     long dropped = 0;
     for (Chunk chunk : full.values()) {
-      dropped += chunk.bytes();
-      if (dropped > bytes / 2) {
+      dropped += chunk.heapBytes();
+      if (dropped > heapBytes / 2) {
         return afterGaps(chunk.end() + 1);
       }
     }
@@ -221,17 +237,19 @@ record KeyHistory(
     long max = bytesMax > 0 ? bytesMax : isLong ? LONG_BYTES_MAX : SHORT_BYTES_MAX;
     KeyHistory left = this;
     while (left.bytes > max && !left.full.isEmpty()) {
-      long dropped = left.full.firstEntry().getValue().bytes();
-      left = keeping(left.full.minusFirstEntry(), open, left.bytes - dropped);
+      Chunk dropped = left.full.firstEntry().getValue();
+      Lengths size =
+          new Lengths(left.bytes - dropped.bytes(), left.heapBytes - dropped.heapBytes());
+      left = keeping(left.full.minusFirstEntry(), open, size);
     }
     return left;
   }
 
   /// The history with only these chunks.
-  private KeyHistory keeping(TreePMap<Long, Chunk> older, Chunk last, long size) {
+  private KeyHistory keeping(TreePMap<Long, Chunk> older, Chunk last, Lengths size) {
     TreePMap<Long, KeyTree> needed =
         checkpoints.tailMap(older.isEmpty() ? last.start() : older.firstKey());
-    return new KeyHistory(older, last, needed, recentEvents, size, isLong);
+    return new KeyHistory(older, last, needed, recentEvents, size.all(), size.inHeap(), isLong);
   }
 
   /// The last chunk that begins at a revision or before it.
@@ -269,10 +287,14 @@ record KeyHistory(
         List.copyOf(old.events().subList(old.after(revision), old.events().size()));
     Chunk rest = Chunk.startingAt(revision).with(later);
     if (revision >= open.start()) {
-      return keeping(TreePMap.empty(), rest, rest.bytes());
+      return keeping(TreePMap.empty(), rest, new Lengths(rest.bytes(), rest.heapBytes()));
     }
     TreePMap<Long, Chunk> left = full.tailMap(old.start(), false).plus(revision, rest);
-    return keeping(left, open, open.bytes() + left.values().stream().mapToLong(Chunk::bytes).sum());
+    Lengths size = new Lengths(open.bytes(), open.heapBytes());
+    for (Chunk chunk : left.values()) {
+      size = new Lengths(size.all() + chunk.bytes(), size.inHeap() + chunk.heapBytes());
+    }
+    return keeping(left, open, size);
   }
 
   /// The events from a revision after [#first] on, up to the end of a chunk; empty if there are

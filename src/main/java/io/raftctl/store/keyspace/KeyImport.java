@@ -1,5 +1,6 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
@@ -66,7 +67,8 @@ public final class KeyImport {
     if (at > revision) {
       require(
           pair.isDeletion()
-              || pair.equals(KeyValue.put(old, pair.key(), pair.value(), at, pair.lease())),
+              || pair.equals(
+                  KeyValue.put(old, pair.key(), Bytes.EMPTY, at, pair.lease()).withValueOf(pair)),
           "the version of a key does not follow from its history");
       events.add(new KeyChange(pair, before.get(pair.key())));
     }

@@ -1,6 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.Values;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
@@ -16,6 +18,8 @@ import java.io.OutputStream;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +45,10 @@ public final class KeySpace implements StateMachine.State {
   /// The estimated memory of a key, without its text and its value.
   private static final long KEY_BYTES = 130;
 
+  /// The same for [#heapBytes]. Unlike the other number, it is no part of the replicated state
+  /// machine.
+  private static final long KEY_HEAP_BYTES = 140;
+
   /// No keys, and no revisions yet.
   public static final KeySpace EMPTY =
       new KeySpace(
@@ -48,7 +56,7 @@ public final class KeySpace implements StateMachine.State {
           NOT_COMPACTED,
           KeyTree.EMPTY,
           TreePMap.empty(),
-          0,
+          Lengths.NONE,
           KeyHistory.startingAt(0),
           UnrecordedWrite.NONE,
           new Limits(Request.Settings.DEFAULT, TreePSet.empty()));
@@ -59,7 +67,7 @@ public final class KeySpace implements StateMachine.State {
   private final TreePMap<Long, Lease> leases;
 
   /// The length of all keys and values.
-  private final long length;
+  private final Lengths length;
 
   private final KeyHistory history;
   private final UnrecordedWrite unrecorded;
@@ -72,7 +80,7 @@ public final class KeySpace implements StateMachine.State {
       long compacted,
       KeyTree pairs,
       TreePMap<Long, Lease> leases,
-      long length,
+      Lengths length,
       KeyHistory history,
       UnrecordedWrite unrecorded,
       Limits limits) {
@@ -99,9 +107,9 @@ public final class KeySpace implements StateMachine.State {
       Limits limits)
       throws IOException {
     TreePMap<Long, Lease> attached = leases;
-    long length = 0;
+    Lengths length = Lengths.NONE;
     for (KeyValue pair : pairs.in(KeyRange.ALL)) {
-      length += pair.length();
+      length = length.with(pair, null);
       if (pair.lease() != 0) {
         Lease lease = attached.get(pair.lease());
         if (lease == null) {
@@ -184,13 +192,29 @@ public final class KeySpace implements StateMachine.State {
     return pairs;
   }
 
+  Lengths lengths() {
+    return length;
+  }
+
   KeyHistory history() {
     return history;
   }
 
-  /// The estimated memory of all keys, values and events. All nodes have the same number.
+  /// The size of all keys, values and events, which the quota limits. All nodes have the same
+  /// number.
   public long bytes() {
-    return KEY_BYTES * pairs.size() + length + history.bytes();
+    return KEY_BYTES * pairs.size() + length.all() + history.bytes();
+  }
+
+  /// The computed size of the keys, the small values and the events in the heap. All nodes have the
+  /// same number.
+  public long heapBytes() {
+    return KEY_HEAP_BYTES * pairs.size() + length.inHeap() + history.heapBytes();
+  }
+
+  /// The part of [#heapBytes] that the history takes.
+  public long historyHeapBytes() {
+    return history.heapBytes();
   }
 
   /// Whether the history may be as long as clients of etcd need it. This is so from the first
@@ -248,21 +272,33 @@ public final class KeySpace implements StateMachine.State {
   }
 
   /// The next key space, and the result for the client.
-  public record Applied(KeySpace next, Result result) {}
+  ///
+  /// @param added the large values that the request has put into the next key space
+  public record Applied(KeySpace next, Result result, List<LargeValue> added) {}
+
+  /// Whether a request may compare, sort or return values that are outside the heap.
+  public boolean mayReadLargeValues(Request request) {
+    return LargeReads.occur(request, pairs);
+  }
 
   /// Runs a request. From the first one on, the history may be long.
   ///
   /// @throws StoreException if it is refused
   public Applied apply(Request request) throws StoreException {
+    return apply(request, Values.IN_HEAP);
+  }
+
+  /// The same, with a place for new values.
+  public Applied apply(Request request, Values values) throws StoreException {
     return switch (request) {
       case Request.Compact(long at) ->
-          new Applied(compact(at).withLongHistory(), new Result.Compact(revision));
+          new Applied(compact(at).withLongHistory(), new Result.Compact(revision), List.of());
       case Request.Settings next -> with(new Limits(next, alarms()));
       case Request.Alarm(long id, boolean isRaised) ->
           with(new Limits(settings(), isRaised ? alarms().plus(id) : alarms().minus(id)));
       default -> {
         RequestRules.check(request);
-        Update update = new Update(this);
+        Update update = new Update(this, values);
         yield update.applied(update.run(request));
       }
     };
@@ -270,7 +306,7 @@ public final class KeySpace implements StateMachine.State {
 
   private Applied with(Limits next) {
     var space = new KeySpace(revision, compacted, pairs, leases, length, history, unrecorded, next);
-    return new Applied(space, new Result.Settings(revision));
+    return new Applied(space, new Result.Settings(revision), List.of());
   }
 
   KeySpace withLongHistory() {
@@ -284,11 +320,12 @@ public final class KeySpace implements StateMachine.State {
   /// revisions, and leaves a short history short, as all releases do.
   ///
   /// @return this key space as the next one if no key has changed
-  public Applied applyText(Request.Operation request) {
-    Update update = new Update(this);
+  public Applied applyText(Request.Operation request, Values values) {
+    Update update = new Update(this, values);
     try {
       Result result = update.run(request);
-      return new Applied(update.revision() == revision ? this : update.next(), result);
+      KeySpace next = update.revision() == revision ? this : update.next();
+      return new Applied(next, result, update.added());
     } catch (StoreException e) {
       throw new AssertionError("text commands name no lease and no revision", e);
     }
@@ -296,7 +333,7 @@ public final class KeySpace implements StateMachine.State {
 
   /// The next key space, with a value set as by a text command.
   public KeySpace put(Bytes key, Bytes value) {
-    return applyText(Request.Put.of(key, value)).next();
+    return applyText(Request.Put.of(key, value), Values.IN_HEAP).next();
   }
 
   /// The keys with a prefix, in the order of release 0.1.0, which compares UTF-16 code units. It
@@ -311,6 +348,23 @@ public final class KeySpace implements StateMachine.State {
   @Override
   public void write(OutputStream target) throws IOException {
     KeySpaceFormat.write(this, target);
+  }
+
+  @Override
+  public void forEachLargeValue(Consumer<LargeValue> action) {
+    forEachLargePair(pair -> action.accept(Objects.requireNonNull(pair.largeValue())));
+  }
+
+  /// Passes on the pairs with large values, of all revisions in the history.
+  public void forEachLargePair(Consumer<KeyValue> action) {
+    Consumer<KeyValue> ifLarge =
+        pair -> {
+          if (pair.isLarge()) {
+            action.accept(pair);
+          }
+        };
+    history.at(history.first(), KeyRange.ALL, pairs).forEach(ifLarge);
+    history.chunks().forEach(chunk -> chunk.events().forEach(it -> ifLarge.accept(it.pair())));
   }
 
   /// The keys of a range, in the order of their bytes.
@@ -415,35 +469,29 @@ public final class KeySpace implements StateMachine.State {
   }
 
   /// The key space after a write.
-  ///
-  /// @param growth the change of the length of all keys and values
-  KeySpace next(KeyTree now, TreePMap<Long, Lease> held, long growth, List<KeyChange> events) {
+  KeySpace next(KeyTree now, TreePMap<Long, Lease> held, Lengths total, List<KeyChange> events) {
     if (events.isEmpty() || !hasRevisions()) {
-      return new KeySpace(
-          revision, compacted, now, held, length + growth, history, unrecorded, limits);
+      return new KeySpace(revision, compacted, now, held, total, history, unrecorded, limits);
     }
     KeyHistory longer = history.with(revision, pairs, events, settings().historyBytes());
     // The revision before this write remains readable, as after a compaction.
     long oldest =
         longer.first() > history.first() ? Math.min(longer.first() + 1, revision) : compacted;
-    return new KeySpace(
-        revision + 1, oldest, now, held, length + growth, longer, unrecorded, limits);
+    return new KeySpace(revision + 1, oldest, now, held, total, longer, unrecorded, limits);
   }
 
   /// The key space after a write whose events need more memory than a whole history may take. It is
   /// compacted at once, so that the old values are free. Watches that lack this revision are
   /// cancelled, unless they are of other keys ([#events(long, KeyRange)]).
   ///
-  /// @param growth the change of the length of all keys and values
   /// @param first the first key that the write changed
   /// @param last the last key that it changed
   KeySpace nextWithoutHistory(
-      KeyTree now, TreePMap<Long, Lease> held, long growth, Bytes first, Bytes last) {
+      KeyTree now, TreePMap<Long, Lease> held, Lengths total, Bytes first, Bytes last) {
     long next = revision + 1;
     KeyHistory none = KeyHistory.startingAt(next);
     UnrecordedWrite write = new UnrecordedWrite(next, first, last);
-    return new KeySpace(next, next, now, held, length + growth, none, write, limits)
-        .withLongHistory();
+    return new KeySpace(next, next, now, held, total, none, write, limits).withLongHistory();
   }
 
   /// The next events from a revision on, in order. A revision is never split. The list may end

@@ -2,6 +2,8 @@ package io.raftctl.store.keyspace;
 
 import static io.raftctl.store.request.FieldFormat.require;
 
+import io.raftctl.statemachine.StateInput;
+import io.raftctl.statemachine.StateOutput;
 import io.raftctl.store.keyspace.KeyHistory.Chunk;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.FieldFormat;
@@ -60,7 +62,7 @@ public final class KeySpaceFormat {
   private KeySpaceFormat() {}
 
   static void write(KeySpace space, OutputStream target) throws IOException {
-    DataOutputStream out = new DataOutputStream(target);
+    DataOutputStream out = StateOutput.of(target);
     if (space.hasRevisions()) {
       writeHistory(space, out);
     } else {
@@ -68,7 +70,7 @@ public final class KeySpaceFormat {
       out.writeLong(space.pairs().size());
       for (KeyValue pair : space.pairsInTextOrder(Bytes.EMPTY)) {
         FieldFormat.write(pair.key(), out);
-        FieldFormat.write(pair.value(), out);
+        FieldFormat.writeValue(pair, out);
       }
     }
     out.flush();
@@ -120,7 +122,7 @@ public final class KeySpaceFormat {
       out.writeByte(flags);
       FieldFormat.write(pair.key(), out);
       if (!pair.isDeletion()) {
-        FieldFormat.write(pair.value(), out);
+        FieldFormat.writeValue(pair, out);
       }
       if (pair.lease() != 0) {
         out.writeLong(pair.lease());
@@ -131,7 +133,7 @@ public final class KeySpaceFormat {
 
   /// @throws IOException if the bytes have an unknown version or are incomplete
   public static KeySpace read(InputStream written) throws IOException {
-    DataInputStream in = new DataInputStream(written);
+    DataInputStream in = written instanceof StateInput it ? it : new DataInputStream(written);
     int version = in.readUnsignedByte();
     if (version >= VERSION && version <= WITH_SETTINGS) {
       return readHistory(in, version);
@@ -141,11 +143,13 @@ public final class KeySpaceFormat {
           "the store's state has the version %d, and this raftctl knows versions up to %d"
               .formatted(version, WITH_SETTINGS));
     }
-    KeySpace space = KeySpace.EMPTY;
+    KeyTree pairs = KeyTree.EMPTY;
     for (long left = in.readLong(); left > 0; left--) {
-      space = space.put(FieldFormat.bytes(in), FieldFormat.bytes(in));
+      pairs = pairs.with(FieldFormat.withValue(FieldFormat.bytes(in), in));
     }
-    return space;
+    var limits = new KeySpace.Limits(Request.Settings.DEFAULT, TreePSet.empty());
+    return KeySpace.of(
+        0, KeySpace.NOT_COMPACTED, pairs, TreePMap.empty(), KeyHistory.startingAt(0), limits);
   }
 
   private static KeySpace readHistory(DataInputStream in, int version) throws IOException {
@@ -223,7 +227,8 @@ public final class KeySpaceFormat {
     if ((flags & DELETION) != 0) {
       return KeyValue.deleted(old == null ? key : old.key(), revision);
     }
-    Bytes value = FieldFormat.bytes(in);
-    return KeyValue.put(old, key, value, revision, (flags & LEASED) != 0 ? in.readLong() : 0);
+    KeyValue read = FieldFormat.withValue(key, in);
+    long lease = (flags & LEASED) != 0 ? in.readLong() : 0;
+    return KeyValue.put(old, key, Bytes.EMPTY, revision, lease).withValueOf(read);
   }
 }

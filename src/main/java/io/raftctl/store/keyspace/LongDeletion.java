@@ -1,5 +1,6 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.statemachine.Values;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
@@ -48,7 +49,7 @@ public final class LongDeletion {
       return null;
     }
     RequestRules.check(request);
-    Update update = new Update(before);
+    Update update = new Update(before, Values.IN_HEAP);
     if (request instanceof Request.DeleteRange delete) {
       Collection<KeyValue> pairs = before.pairs(delete.keys());
       Iterator<Bytes> keys = pairs.stream().map(KeyValue::key).iterator();

@@ -2,6 +2,8 @@ package io.raftctl.store.keyspace;
 
 import static io.raftctl.store.request.StoreException.require;
 
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.statemachine.Values;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyValue;
@@ -42,10 +44,15 @@ final class Update {
   private KeyTree pairs;
   private TreePMap<Long, Lease> leases;
 
-  /// The change of the length of all keys and values.
-  private long growth;
+  private Lengths lengths;
+  private final Values values;
 
-  Update(KeySpace before) {
+  /// The large values that this write has made.
+  private List<LargeValue> added = List.of();
+
+  Update(KeySpace before, Values values) {
+    this.values = values;
+    this.lengths = before.lengths();
     this.before = before;
     this.pairs = before.pairs();
     this.leases = before.leases();
@@ -53,13 +60,17 @@ final class Update {
 
   KeySpace next() {
     return isUnrecorded
-        ? before.nextWithoutHistory(pairs, leases, growth, firstKey, lastKey)
-        : before.next(pairs, leases, growth, events);
+        ? before.nextWithoutHistory(pairs, leases, lengths, firstKey, lastKey)
+        : before.next(pairs, leases, lengths, events);
   }
 
   /// The outcome of a request.
   KeySpace.Applied applied(Result result) {
-    return new KeySpace.Applied(next().withLongHistory(), result);
+    return new KeySpace.Applied(next().withLongHistory(), result, added);
+  }
+
+  List<LargeValue> added() {
+    return added;
   }
 
   /// The revision for the result: the new one if the write has changed a key so far, otherwise the
@@ -133,11 +144,21 @@ final class Update {
         KeyValue.put(
             before.hasRevisions() ? old : null,
             put.key(),
-            old != null && put.ignoreValue() ? old.value() : put.value(),
+            put.value(),
             before.revision() + 1,
             old != null && put.ignoreLease() ? old.lease() : put.lease());
-    change(pair, old);
+    change(old != null && put.ignoreValue() ? pair.withValueOf(old) : movedIfLarge(pair), old);
     return new Result.Put(pair.modRevision(), put.previous() ? old : null);
+  }
+
+  private KeyValue movedIfLarge(KeyValue pair) {
+    LargeValue large = values.wrap(pair.value().shared());
+    if (large == null) {
+      return pair;
+    }
+    added = added.isEmpty() ? new ArrayList<>() : added;
+    added.add(large);
+    return pair.withValue(large);
   }
 
   private Result.DeleteRange delete(Request.DeleteRange delete) {
@@ -152,7 +173,7 @@ final class Update {
     // `old` may come from an earlier change by this write; `previous` is the key before the write.
     KeyValue previous = eventBytes == 0 ? old : before.get(key);
     pairs = pairs.with(pair);
-    growth += (pair.isDeletion() ? 0 : pair.length()) - (old == null ? 0 : old.length());
+    lengths = lengths.with(pair, old);
     add(new KeyChange(pair, previous));
     long oldLease = old == null ? 0 : old.lease();
     if (oldLease != pair.lease()) {

@@ -1,5 +1,8 @@
 package io.raftctl.store.request;
 
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.statemachine.StateInput;
+import io.raftctl.statemachine.StateOutput;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -54,7 +57,10 @@ public final class FieldFormat {
   }
 
   public static Bytes bytes(DataInputStream in) throws IOException {
-    int length = endsWithin(Integer.BYTES, in) ? 0 : in.readInt();
+    return bytes(endsWithin(Integer.BYTES, in) ? 0 : in.readInt(), in);
+  }
+
+  private static Bytes bytes(int length, DataInputStream in) throws IOException {
     byte[] content = in.readNBytes(Math.max(0, length));
     require(content.length == length || in instanceof Start);
     return Bytes.wrap(content);
@@ -88,7 +94,7 @@ public final class FieldFormat {
   public static void write(KeyValue pair, DataOutputStream out) throws IOException {
     out.writeBoolean(pair.isNew());
     write(pair.key(), out);
-    write(pair.value(), out);
+    writeValue(pair, out);
     writeNumber(pair.modRevision(), out);
     if (!pair.isNew()) {
       writeNumber(pair.createRevision(), out);
@@ -99,12 +105,37 @@ public final class FieldFormat {
 
   public static KeyValue pair(DataInputStream in) throws IOException {
     boolean isNew = in.readBoolean();
-    Bytes key = bytes(in);
-    Bytes value = bytes(in);
+    KeyValue read = withValue(bytes(in), in);
+    Bytes key = read.key();
     long revision = number(in);
-    return isNew
-        ? KeyValue.of(key, value, revision, revision, 1, 0)
-        : KeyValue.of(key, value, number(in), revision, number(in), number(in));
+    KeyValue numbers =
+        isNew
+            ? KeyValue.of(key, Bytes.EMPTY, revision, revision, 1, 0)
+            : KeyValue.of(key, Bytes.EMPTY, number(in), revision, number(in), number(in));
+    return numbers.withValueOf(read);
+  }
+
+  /// Writes the value of a pair as `bytes`.
+  public static void writeValue(KeyValue pair, DataOutputStream out) throws IOException {
+    LargeValue large = pair.largeValue();
+    if (large != null && out instanceof StateOutput state) {
+      state.writeInt(large.length());
+      state.writeLarge(large);
+    } else {
+      write(pair.value(), out);
+    }
+  }
+
+  /// Reads the value of a key. The pair has revision 1 and version 1.
+  public static KeyValue withValue(Bytes key, DataInputStream in) throws IOException {
+    if (!(in instanceof StateInput state)) {
+      return KeyValue.put(null, key, bytes(in), 1, 0);
+    }
+    int length = state.readInt();
+    LargeValue large = state.readLarge(length);
+    return large == null
+        ? KeyValue.put(null, key, bytes(length, in), 1, 0)
+        : KeyValue.put(null, key, Bytes.EMPTY, 1, 0).withValue(large);
   }
 
   /// Writes a number in few bytes if it is small and not negative.

@@ -10,4 +10,9 @@ public record KeyChange(KeyValue pair, @Nullable KeyValue previous) {
   public long revision() {
     return pair.modRevision();
   }
+
+  /// Whether one of the two values is outside the heap.
+  public boolean hasLargeValue() {
+    return pair.isLarge() || (previous != null && previous.isLarge());
+  }
 }

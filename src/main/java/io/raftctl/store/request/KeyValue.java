@@ -1,5 +1,8 @@
 package io.raftctl.store.request;
 
+import io.raftctl.statemachine.LargeValue;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -12,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// needs no more memory than two strings.
 public sealed class KeyValue {
   private final byte[] key;
-  private final byte[] value;
+
+  /// A `byte[]`, or a [LargeValue].
+  private final Object value;
+
   private final long modRevision;
 
   /// The length of key and value. Reading it from the two arrays would take longer, because old
@@ -21,11 +27,13 @@ public sealed class KeyValue {
   private final int length;
 
   /// A key that was created by its last change, without a lease.
-  private KeyValue(Bytes key, byte[] value, long modRevision) {
+  private KeyValue(Bytes key, Object value, long modRevision) {
     this.key = key.shared();
     this.value = value;
     this.modRevision = modRevision;
-    this.length = key.length() + value.length;
+    this.length =
+        key.length()
+            + (value instanceof byte[] bytes ? bytes.length : ((LargeValue) value).length());
   }
 
   /// A key that was changed after its creation, has a lease, or was deleted.
@@ -35,8 +43,8 @@ public sealed class KeyValue {
     private final long lease;
 
     Changed(
-        Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
-      super(key, value.shared(), modRevision);
+        Bytes key, Object value, long createRevision, long modRevision, long version, long lease) {
+      super(key, value, modRevision);
       this.createRevision = createRevision;
       this.version = version;
       this.lease = lease;
@@ -69,8 +77,13 @@ public sealed class KeyValue {
   /// @param lease the lease that the key is attached to, or 0
   public static KeyValue of(
       Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
+    return create(key, value.shared(), createRevision, modRevision, version, lease);
+  }
+
+  private static KeyValue create(
+      Bytes key, Object value, long createRevision, long modRevision, long version, long lease) {
     return createRevision == modRevision && version == 1 && lease == 0
-        ? new KeyValue(key, value.shared(), modRevision)
+        ? new KeyValue(key, value, modRevision)
         : new Changed(key, value, createRevision, modRevision, version, lease);
   }
 
@@ -94,8 +107,49 @@ public sealed class KeyValue {
     return Bytes.wrap(key);
   }
 
+  /// The value. If it [is large][#isLarge], this may wait for the disk, and may throw an
+  /// [io.raftctl.statemachine.UnreadableValueException].
   public Bytes value() {
-    return Bytes.wrap(value);
+    return Bytes.wrap(value instanceof byte[] bytes ? bytes : ((LargeValue) value).read());
+  }
+
+  /// Like [#value], but a long value need not be in memory as a whole.
+  public InputStream openValue() {
+    return value instanceof byte[] bytes
+        ? new ByteArrayInputStream(bytes)
+        : ((LargeValue) value).open();
+  }
+
+  public int valueLength() {
+    return length - key.length;
+  }
+
+  /// Whether the value is kept outside the heap.
+  public boolean isLarge() {
+    return !(value instanceof byte[]);
+  }
+
+  /// The value if it is kept outside the heap, otherwise null.
+  public @Nullable LargeValue largeValue() {
+    return value instanceof byte[] ? null : (LargeValue) value;
+  }
+
+  /// An equal pair whose value is in the heap. It reads the value as [#value] does.
+  public KeyValue loaded() {
+    return isLarge() ? with(value().shared()) : this;
+  }
+
+  public KeyValue withValue(LargeValue large) {
+    return with(large);
+  }
+
+  /// This pair with the value of another one, which is not read.
+  public KeyValue withValueOf(KeyValue other) {
+    return with(other.value);
+  }
+
+  private KeyValue with(Object content) {
+    return create(key(), content, createRevision(), modRevision, version(), lease());
   }
 
   /// The revision that created the key, after its last deletion.
@@ -133,13 +187,18 @@ public sealed class KeyValue {
     return length;
   }
 
+  /// The part of [#length] that is in the heap.
+  public int heapLength() {
+    return isLarge() ? key.length : length;
+  }
+
   public void addTo(Checksum hash) {
     ByteBuffer numbers = ByteBuffer.allocate(5 * Long.BYTES);
     numbers.putLong(createRevision()).putLong(modRevision).putLong(version()).putLong(lease());
     // The length shows where the value begins.
     hash.update(numbers.putLong(key.length).flip());
     hash.update(key);
-    hash.update(value);
+    hash.update(value().shared());
   }
 
   public KeyValue withoutValue() {
@@ -150,11 +209,11 @@ public sealed class KeyValue {
   public boolean equals(@Nullable Object other) {
     return other instanceof KeyValue that
         && Arrays.equals(key, that.key)
-        && Arrays.equals(value, that.value)
         && createRevision() == that.createRevision()
         && modRevision == that.modRevision
         && version() == that.version()
-        && lease() == that.lease();
+        && lease() == that.lease()
+        && (value.equals(that.value) || value().equals(that.value()));
   }
 
   @Override

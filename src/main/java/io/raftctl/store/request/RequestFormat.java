@@ -190,6 +190,11 @@ public final class RequestFormat {
     return kind(command) == DELETE || kind(command) == REVOKE;
   }
 
+  /// Whether a request is a put that does not return the previous value. Its last byte shows this.
+  public static boolean isBlindPut(byte[] command) {
+    return kind(command) == PUT && !isSet(command[command.length - 1], 0);
+  }
+
   /// The key of a put, without decoding the rest; null for any other command.
   public static @Nullable Bytes keyOfPut(byte[] command) {
     if (kind(command) != PUT || command.length < PUT_KEY_AT) {

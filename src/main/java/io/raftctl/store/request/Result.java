@@ -50,6 +50,42 @@ public sealed interface Result extends Reply.Typed {
     return pairs.stream().mapToLong(pair -> KEY_BYTES + pair.length()).sum();
   }
 
+  /// The length of the values in this result that are outside the heap.
+  default long largeBytes() {
+    return switch (this) {
+      case Range range -> largeBytes(range.pairs());
+      case DeleteRange delete -> largeBytes(delete.previous());
+      case Put put -> put.previous() == null ? 0 : largeBytes(List.of(put.previous()));
+      case Txn txn -> txn.results().stream().mapToLong(Result::largeBytes).sum();
+      case Compact _, LeaseGrant _, LeaseRevoke _, LeaseTimes _, Settings _ -> 0;
+    };
+  }
+
+  private static long largeBytes(List<KeyValue> pairs) {
+    long bytes = 0;
+    for (KeyValue pair : pairs) {
+      bytes += pair.isLarge() ? pair.valueLength() : 0;
+    }
+    return bytes;
+  }
+
+  /// An equal result with all values in the heap; see [KeyValue#loaded].
+  default Result loaded() {
+    return switch (this) {
+      case Range it -> new Range(it.revision(), loaded(it.pairs()), it.count(), it.more());
+      case DeleteRange it -> new DeleteRange(it.revision(), it.deleted(), loaded(it.previous()));
+      case Put it -> it.previous() == null ? it : new Put(it.revision(), it.previous().loaded());
+      case Txn it ->
+          new Txn(
+              it.revision(), it.succeeded(), it.results().stream().map(Result::loaded).toList());
+      case Compact _, LeaseGrant _, LeaseRevoke _, LeaseTimes _, Settings _ -> this;
+    };
+  }
+
+  private static List<KeyValue> loaded(List<KeyValue> pairs) {
+    return pairs.stream().map(KeyValue::loaded).toList();
+  }
+
   /// @param count the number of keys in the range, without regard to limit and bounds
   /// @param more whether the limit has left out keys
   record Range(long revision, List<KeyValue> pairs, long count, boolean more) implements Result {}

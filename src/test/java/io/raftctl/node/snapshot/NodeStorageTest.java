@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
@@ -102,7 +103,8 @@ final class NodeStorageTest {
       SessionMachine machine = machine();
       try (FileDisk disk = FileDisk.open(folder);
           NodeStorage storage = open(disk)) {
-        assertThat(storage.recover(machine).last()).isEqualTo(BASE);
+        assertThat(storage.recover(machine, TestValues.of(storage.snapshots())).last())
+            .isEqualTo(BASE);
         assertThat(machine.query("get k".getBytes(UTF_8)).text()).isEqualTo("v");
         assertThat(storage.log().terms().base()).isEqualTo(BASE);
         assertThat(storage.log().terms().last()).isEqualTo(BASE);
@@ -117,7 +119,7 @@ final class NodeStorageTest {
     SessionMachine machine = machine();
     try (FileDisk disk = FileDisk.open(folder);
         NodeStorage storage = open(disk)) {
-      storage.recover(machine);
+      storage.recover(machine, TestValues.of(storage.snapshots()));
     }
     assertThat(machine.requestState(REQUEST, 0))
         .isInstanceOfSatisfying(
@@ -144,7 +146,8 @@ final class NodeStorageTest {
       SessionMachine machine = machine();
       try (FileDisk disk = FileDisk.open(folder);
           NodeStorage storage = open(disk)) {
-        assertThat(storage.recover(machine)).isEqualTo(NodeStorage.Recovered.NOTHING);
+        assertThat(storage.recover(machine, TestValues.of(storage.snapshots())))
+            .isEqualTo(NodeStorage.Recovered.NOTHING);
         assertThat(storage.held()).isEmpty();
         assertThat(storage.log().hardState()).isEqualTo(PROMISED);
         assertThat(storage.log().terms().base()).isEqualTo(BASE);
@@ -162,14 +165,15 @@ final class NodeStorageTest {
     SessionMachine machine = machine();
     try (FileDisk disk = FileDisk.open(folder);
         NodeStorage storage = open(disk)) {
-      storage.recover(machine);
+      storage.recover(machine, TestValues.of(storage.snapshots()));
       storage.snapshots().receive(3, snapshot, 0, intact);
       storage.snapshots().finish(snapshot, AppliedState.loader(machine));
       storage.snapshots().removeOld();
     }
     try (FileDisk disk = FileDisk.open(folder);
         NodeStorage storage = open(disk)) {
-      assertThat(storage.recover(machine).last()).isEqualTo(BASE);
+      assertThat(storage.recover(machine, TestValues.of(storage.snapshots())).last())
+          .isEqualTo(BASE);
       assertThat(machine.query("get k".getBytes(UTF_8)).text()).isEqualTo("v");
       assertThat(storage.log().terms().last()).isEqualTo(BEHIND.id());
       assertThat(Verification.of(disk, false).findings()).isEmpty();

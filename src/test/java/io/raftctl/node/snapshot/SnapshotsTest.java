@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
@@ -55,6 +56,7 @@ class SnapshotsTest {
             SELF,
             new NodeStorage(log, store, 1 << 30),
             machine,
+            TestValues.of(store),
             new Snapshots.Environment(
                 Runnable::run, Runnable::run, _ -> {}, inbox::add, lines::add));
 
@@ -68,13 +70,13 @@ class SnapshotsTest {
 
     /// Ends a turn that applied entries. If a snapshot is due, it contains the state at `index`.
     void applied(long index) {
-      snapshots.applied(1, taker -> taker.accept(state(index)));
+      snapshots.saver().applied(1, () -> false, taker -> taker.accept(state(index)));
     }
 
     /// The time after which a failed request is repeated.
     void ticks() {
       for (int tick = 0; tick < 1000; tick++) {
-        snapshots.tick();
+        snapshots.saver().tick();
       }
     }
 
@@ -115,7 +117,7 @@ class SnapshotsTest {
   void spareSegmentsAreRemovedForASnapshot() {
     node.compact();
     node.disk.limit(node.disk.used());
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.applied(5);
     assertThat(node.lines).singleElement().asString().contains("No space left on device");
     assertThat(node.spares()).isEmpty();
@@ -126,7 +128,7 @@ class SnapshotsTest {
   @Test
   void transferIsLoggedOnceOnBothSides() throws IOException {
     Host leader = new Host();
-    leader.snapshots.want();
+    leader.snapshots.saver().want();
     leader.applied(5);
     Snapshot snapshot = leader.store.snapshots().getLast();
     int bytes = (int) snapshot.bytes();
@@ -146,7 +148,7 @@ class SnapshotsTest {
   @Test
   void failedSnapshotIsNotRetriedAtOnce() {
     node.disk.limit(node.disk.used());
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.applied(5);
     long operations = node.disk.operations();
     node.applied(6);
@@ -156,13 +158,13 @@ class SnapshotsTest {
   /// A peer may wait for the snapshot, even if no more entries come.
   @Test
   void failedRequestIsRepeatedLater() {
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.disk.failAfter(1);
     node.applied(5);
     assertThat(node.lines).singleElement().asString().contains("Input/output error");
     assertThat(node.files()).isEmpty();
     node.ticks();
-    node.snapshots.applied(1, taker -> taker.accept(null));
+    node.snapshots.saver().applied(1, () -> false, taker -> taker.accept(null));
     node.applied(6);
     assertThat(node.files()).isEmpty();
     node.ticks();
@@ -180,7 +182,7 @@ class SnapshotsTest {
     node.disk.failAfter(1);
     node.log.compact(4);
     node.disk.limit(node.disk.used());
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.applied(5);
     assertThat(node.spares()).isEmpty();
   }
@@ -215,10 +217,10 @@ class SnapshotsTest {
     Host leader = new Host();
     Snapshot snapshot = saved(leader, 9);
     node.receive(snapshot, leader.store.read(snapshot, 0, 100));
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.applied(8);
     assertThat(node.files()).hasSize(2).anyMatch(SnapshotStore::isReceived);
-    node.snapshots.want();
+    node.snapshots.saver().want();
     node.applied(9);
     assertThat(node.files())
         .containsExactly("snapshot-0000000000000008", "snapshot-0000000000000009");
@@ -254,15 +256,15 @@ class SnapshotsTest {
             new EntryId(1, 5),
             new byte[0],
             new SessionMachine.State(large, now.sessions(), now.access()));
-    node.snapshots.want();
-    node.snapshots.applied(1, taker -> taker.accept(state));
+    node.snapshots.saver().want();
+    node.snapshots.saver().applied(1, () -> false, taker -> taker.accept(state));
     assertThat(written).hasValueLessThan(parts / 2);
     assertThat(node.files()).isEmpty();
     assertThat(node.lines).isEmpty();
   }
 
   private static Snapshot saved(Host leader, long index) {
-    leader.snapshots.want();
+    leader.snapshots.saver().want();
     leader.applied(index);
     return leader.store.snapshots().getLast();
   }

@@ -30,7 +30,8 @@ class DiskSpaceGuardTest {
   private final LogStore log =
       DataDirectory.open(disk, "test", new NodeId("1"), 7, new LogOptions(SEGMENT, Runnable::run));
   private final List<String> requested = new ArrayList<>();
-  private final DiskSpaceGuard room = new DiskSpaceGuard(log, () -> requested.add("snapshot"));
+  private final DiskSpaceGuard room =
+      new DiskSpaceGuard(log, () -> requested.add("snapshot"), () -> false);
 
   /// Fills the disk: there is no prepared segment and no free space.
   private void fill() {

@@ -7,46 +7,28 @@ import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.NodeId;
+import io.raftctl.statemachine.session.LogPosition;
+import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.statemachine.session.SessionLimits;
+import io.raftctl.statemachine.session.SessionMachine;
+import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.store.KeyValueStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /// The commands that a node accepts when its memory is nearly full.
 final class MemoryGuardTest {
-  /// A node's memory, and the number of its measurements.
-  private static final class Heap implements Memory {
-    int used;
-    int garbage;
-    int measures;
-    boolean isMeasuring;
-    boolean mayMeasure = true;
-
-    @Override
-    public int usedPermille() {
-      return used + garbage;
-    }
-
-    @Override
-    public boolean measure() {
-      isMeasuring = mayMeasure;
-      return isMeasuring;
-    }
-
-    @Override
-    public boolean isMeasuring() {
-      return isMeasuring;
-    }
-  }
-
-  private final Heap heap = new Heap();
+  private int usedPermille;
   private int quotaPermille;
 
   private final MemoryGuard memory =
-      new MemoryGuard(heap, () -> quotaPermille, new KeyValueStore()::frees);
+      new MemoryGuard(
+          new Memory(1000, () -> usedPermille), () -> quotaPermille, new KeyValueStore()::frees);
   private final List<Long> refused = new ArrayList<>();
 
   private static Input.Propose proposal(long ticket, String command) {
@@ -60,18 +42,8 @@ final class MemoryGuardTest {
   }
 
   private void use(int permille) {
-    heap.used = permille;
-    pass(10);
-    finishMeasurement();
-  }
-
-  private void finishMeasurement() {
-    if (heap.isMeasuring) {
-      heap.isMeasuring = false;
-      heap.garbage = 0;
-      heap.measures++;
-      filtered(false);
-    }
+    usedPermille = permille;
+    pass(1);
   }
 
   private void pass(int ticks) {
@@ -90,7 +62,6 @@ final class MemoryGuardTest {
     quotaPermille = 899;
     filtered(true);
     assertThat(memory.isShort()).isFalse();
-    assertThat(heap.isMeasuring).isFalse();
   }
 
   @Test
@@ -150,63 +121,22 @@ final class MemoryGuardTest {
         .containsExactly(
             new Input.RoomLeft(new DiskSpace(true, 4096, 4096)),
             new Input.RoomLeft(new DiskSpace(true, 100, 100)));
-    heap.used = 500;
+    usedPermille = 500;
     List<Input> after = memory.filter(Collections.nCopies(10, new Input.Tick()), false, _ -> {});
     assertThat(after).startsWith(new Input.RoomLeft(DiskSpace.AMPLE)).hasSize(11);
   }
 
   @Test
-  void shortMemoryIsMeasuredAgain() {
-    pass(1000);
-    assertThat(heap.isMeasuring).isFalse();
-    use(700);
-    assertMeasuresOnce();
-    filtered(true, proposal(1, "del a"));
-    assertMeasuresOnce();
-  }
+  void usedMemoryIsComputedFromKeysAndSessions() {
+    KeyValueStore store = new KeyValueStore();
+    SessionMachine machine = new SessionMachine(store, new SessionTable(SessionLimits.DEFAULT));
+    LongSupplier used = Memory.of(machine, 1 << 30).usedBytes();
+    long empty = used.getAsLong();
 
-  private void assertMeasuresOnce() {
-    pass(300);
-    assertThat(heap.isMeasuring).isTrue();
-    finishMeasurement();
-    pass(1000);
-    assertThat(heap.isMeasuring).isFalse();
-  }
+    RequestHeader header = RequestHeader.first(new RequestId(1, 1), 0);
+    byte[] put = "put key value".getBytes(StandardCharsets.UTF_8);
+    machine.apply(new LogPosition(1, 1), new SessionCommand.Once(header, put));
 
-  @Test
-  void garbageCausesNoRefusal() {
-    heap.used = 650;
-    heap.garbage = 300;
-    pass(10);
-    pass(10);
-    filtered(true, proposal(1, "put a 1"));
-    finishMeasurement();
-    filtered(true, proposal(2, "put a 2"));
-
-    assertThat(refused).isEmpty();
-    assertThat(heap.measures).isOne();
-  }
-
-  @Test
-  void garbageDoesNotMakeShortMemoryFull() {
-    use(700);
-    heap.garbage = 250;
-    use(700);
-
-    assertThat(memory.isShort()).isTrue();
-    assertThat(memory.isFull()).isFalse();
-  }
-
-  @Test
-  void sampleCountsUntilAMeasurementIsPossible() {
-    heap.mayMeasure = false;
-    heap.garbage = 300;
-    use(400);
-    pass(300);
-    assertThat(memory.isShort()).isTrue();
-
-    heap.mayMeasure = true;
-    assertMeasuresOnce();
-    assertThat(memory.isShort()).isFalse();
+    assertThat(used.getAsLong() - empty).isEqualTo(140 + 8 + 400 + 160 + 2);
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.store.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.statemachine.Values;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
@@ -364,7 +365,9 @@ class KeyHistoryTest {
   }
 
   private static KeySpace del(KeySpace space, String key) {
-    return space.applyText(new Request.DeleteRange(KeyRange.key(Bytes.of(key)), false)).next();
+    return space
+        .applyText(new Request.DeleteRange(KeyRange.key(Bytes.of(key)), false), Values.IN_HEAP)
+        .next();
   }
 
   private static KeySpace put(KeySpace space, String value) {

@@ -17,10 +17,13 @@ import io.raftctl.service.store.watch.CompactedHistories;
 import io.raftctl.service.store.watch.WatchOptions;
 import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.service.store.watch.WatchRequest;
+import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -112,9 +115,23 @@ final class WatchConnection implements ReplyStream<WatchReply> {
       Collection<Long> recent = stalls.tailMap(client.nanos() - KEPT_NANOS).values();
       wasStalled = recent.stream().mapToLong(it -> it).sum() >= KEPT_NANOS;
     }
-    unread.add(reply);
+    unread.add(loaded(reply));
     blockedNanos = unread.size() == UNREAD_MAX ? client.nanos() : blockedNanos;
     onReply.run();
+  }
+
+  /// The node reads large values while it encodes a reply.
+  private static WatchReply loaded(WatchReply reply) {
+    if (!(reply instanceof WatchReply.Events it)) {
+      return reply;
+    }
+    List<KeyChange> events = new ArrayList<>(it.events());
+    events.replaceAll(
+        event ->
+            new KeyChange(
+                event.pair().loaded(),
+                event.previous() == null ? null : event.previous().loaded()));
+    return new WatchReply.Events(it.id(), it.revision(), events, it.mayBeSplit());
   }
 
   @Override

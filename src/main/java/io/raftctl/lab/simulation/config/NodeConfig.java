@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.config;
 
+import io.raftctl.node.values.ValueOptions;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.statemachine.session.SessionLimits;
 
@@ -15,6 +16,8 @@ import io.raftctl.statemachine.session.SessionLimits;
 /// @param limits the limits of the core; small ones make full windows and reads from the disk
 ///   frequent
 /// @param sessions the limits of the sessions; small ones make expiry frequent
+/// @param values the limits for large values; small ones put most values into files, and make their
+///   cleaning frequent
 /// @param appliesAsync whether the state machine runs outside the loop, is slow, and loses its
 ///   state at times, as an external program may
 /// @param keepsBooks whether the log records the incarnations and the formats of the members.
@@ -26,6 +29,7 @@ public record NodeConfig(
     long snapshotBytes,
     RaftConfig.Limits limits,
     SessionLimits sessions,
+    ValueOptions values,
     boolean appliesAsync,
     boolean keepsBooks) {
   /// The length of a tick, without the drift of a node's clock.
@@ -39,6 +43,7 @@ public record NodeConfig(
           1 << 30,
           RaftConfig.Limits.DEFAULT,
           SessionLimits.DEFAULT,
+          ValueOptions.forHeap(1 << 30),
           false,
           true);
 

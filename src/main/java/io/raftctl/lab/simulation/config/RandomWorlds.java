@@ -4,6 +4,7 @@ import io.raftctl.lab.simulation.fault.ActiveFaults;
 import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.node.values.ValueOptions;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.statemachine.session.SessionLimits;
 import java.util.EnumSet;
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
 public record RandomWorlds(WorldConfig world, LoadConfig pace) {
   private static final int PRODUCTION_ONE_IN = 8;
   private static final int PRODUCTION_TICKS = 300;
+  private static final int FIGURE_8_ONE_IN = 8;
   private static final int FAR_ONE_IN = 8;
   private static final int FAR_TICKS = 30;
 
@@ -134,14 +136,35 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           Math.min(
               faults.isNamed(NamedFault.FULL_DISK) ? 10_000 : 1 << 30,
               pick(500, 2_000, 10_000, 1 << 30)),
-          oneIn(2)
-              ? RaftConfig.Limits.DEFAULT
-              : new RaftConfig.Limits(pick(60, 500, 4_000), pick(100, 2_000), 10_000, 1_000),
+          limits(),
           oneIn(2)
               ? SessionLimits.DEFAULT
               : new SessionLimits(pick(2, 4, 10), pick(600, 4_000), 10_000),
+          values(),
           faults.hasNameless(oneIn(3)),
           true);
+    }
+
+    private RaftConfig.Limits limits() {
+      RaftConfig.Limits drawn =
+          oneIn(2)
+              ? RaftConfig.Limits.DEFAULT
+              : new RaftConfig.Limits(pick(60, 500, 4_000), pick(100, 2_000), 10_000, 1_000);
+      return aimsAtFigure8() ? new RaftConfig.Limits(60, 100, 10_000, 1_000) : drawn;
+    }
+
+    /// Short messages and flapping leaders let a schedule steer the world into Figure 8.
+    private boolean aimsAtFigure8() {
+      return !faults.isNamed() && RandomSources.of(seed, "aim").nextInt(FIGURE_8_ONE_IN) == 0;
+    }
+
+    private ValueOptions values() {
+      RandomGenerator own = RandomSources.of(seed, "values");
+      return new ValueOptions(
+          own.nextInt(1, 4),
+          own.nextBoolean() ? 40 : 400,
+          own.nextBoolean() ? 20 : 2_000,
+          own.nextBoolean() ? 0 : 1 << 20);
     }
 
     private EnumSet<FaultConfig> possibleFaults(RotConfig rot) {
@@ -150,7 +173,10 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       put(all, FaultConfig.CRASHES, crashes || faults.isNamed(NamedFault.BIT_ROT));
       put(all, FaultConfig.STORMS, faults.has(NamedFault.KILL, oneIn(4)));
       put(all, FaultConfig.PARTITIONS, faults.has(NamedFault.PARTITION, oneIn(2)));
-      put(all, FaultConfig.FLAPS, faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)));
+      put(
+          all,
+          FaultConfig.FLAPS,
+          faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)) || aimsAtFigure8());
       put(all, FaultConfig.PAUSES, faults.has(NamedFault.PAUSE, oneIn(4)));
       put(all, FaultConfig.RESTARTS, faults.isNamed(NamedFault.RESTART));
       // In half of the worlds with paused nodes, the whole machines are suspended.

@@ -3,6 +3,7 @@ package io.raftctl.lab.simulation.config;
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.simulation.time.Millis;
+import io.raftctl.node.values.ValueOptions;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.RaftConfig.Limits;
 import io.raftctl.statemachine.session.SessionLimits;
@@ -86,6 +87,10 @@ public final class WorldText {
     properties.put("snapshot-rot", onOff(world.disks().damagesSnapshots()));
     properties.put("snapshot-bytes", Long.toString(core.snapshotBytes()));
     properties.put("segment-bytes", Long.toString(core.segmentBytes()));
+    properties.put("small-value-bytes", Long.toString(core.values().smallBytesMax()));
+    properties.put("value-file-bytes", Long.toString(core.values().fileBytes()));
+    properties.put("unwritten-value-bytes", Long.toString(core.values().unwrittenBytesMax()));
+    properties.put("old-state-bytes", Long.toString(core.values().oldStateBytesMax()));
     properties.put("message-bytes", Long.toString(limits.messageBytesMax()));
     properties.put("inflight-bytes", Long.toString(limits.inflightBytesMax()));
     properties.put("uncommitted-bytes", Long.toString(limits.uncommittedBytesMax()));
@@ -122,6 +127,14 @@ public final class WorldText {
         faults(calm.faults()));
   }
 
+  private ValueOptions values(ValueOptions calm) {
+    return new ValueOptions(
+        (int) number("small-value-bytes", calm.smallBytesMax(), 1, 1 << 20),
+        (int) number("value-file-bytes", calm.fileBytes(), 1, 1 << 30),
+        bytes("unwritten-value-bytes", calm.unwrittenBytesMax()),
+        number("old-state-bytes", calm.oldStateBytesMax(), 0, 1 << 30));
+  }
+
   private NodeConfig core(NodeConfig calm) {
     long snapshotBytes = bytes("snapshot-bytes", calm.snapshotBytes());
     // Small snapshots need small segments; otherwise no segment would ever be removed.
@@ -139,6 +152,7 @@ public final class WorldText {
             (int) number("sessions", sessions.sessionsMax(), 1, 1 << 20),
             bytes("session-bytes", Math.min(sessions.sessionBytesMax(), allSessions)),
             allSessions),
+        values(calm.values()),
         isOn("slow-apply"),
         !properties.containsKey("bookkeeping") || isOn("bookkeeping"));
   }

@@ -62,6 +62,16 @@ public enum Mark {
   SNAPSHOT_FALLBACK,
   /// A node whose snapshots were all damaged gets a new one.
   SNAPSHOT_REPLACED,
+  /// A snapshot refers to value files.
+  CHECKPOINT_WRITTEN,
+  /// A value file is removed, because its values are old or were moved.
+  VALUE_FILE_REMOVED,
+  VALUE_REPAIRED,
+  /// A node frees its memory before it loads a snapshot.
+  STATE_DISCARDED,
+  DEFRAGMENTED,
+  /// A majority has an entry of an earlier term, and the leader is cut off before it commits it.
+  FIGURE_8,
   MEMBERS_CHANGED,
   NODE_JOINED,
   /// A joining node is removed because it does not catch up.

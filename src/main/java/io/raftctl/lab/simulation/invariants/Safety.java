@@ -374,6 +374,9 @@ public final class Safety {
 
   /// Checks that snapshots of the same entries are equal on all nodes, byte for byte.
   public void holds(NodeId node, Snapshot snapshot) {
+    if (!snapshot.isIdentified()) {
+      return;
+    }
     Snapshot known = snapshots.putIfAbsent(snapshot.last().index(), snapshot);
     Violation.unless(
         known == null || known.equals(snapshot),

@@ -15,6 +15,7 @@ import io.raftctl.storage.HardStateFile;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.values.ValueFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -44,7 +45,7 @@ final class DiskRot {
   void newestSnapshot() {
     List<String> names = disk.contents().stream().filter(SnapshotStore::isName).toList();
     if (names.size() > 1) {
-      snapshot(names.getLast());
+      changeByte(names.getLast());
       world.coverage().reach(Mark.SNAPSHOT_FALLBACK);
     }
   }
@@ -66,12 +67,42 @@ final class DiskRot {
       disk.contents().stream()
           .filter(SnapshotStore::isName)
           .filter(name -> SnapshotStore.index(name) >= base.index())
-          .forEach(this::snapshot);
+          .forEach(this::changeByte);
       safety.disk(id).lostSnapshotUpTo(base);
     }
   }
 
-  private void snapshot(String name) {
+  /// May change a byte of a value file, or remove the file.
+  ///
+  /// @param checkpoint the last entry of the newest snapshot
+  /// @return whether it has done so
+  boolean values(EntryId checkpoint) {
+    List<String> names =
+        disk.contents().stream()
+            .filter(name -> ValueFiles.isName(name) && disk.contents(name).length > 0)
+            .toList();
+    if (names.isEmpty() || !world.mayLoseValues(id, checkpoint)) {
+      return false;
+    }
+    String name = names.get(random.nextInt(names.size()));
+    if (random.nextInt(4) == 0) {
+      world.note(id, name + " of " + id + " is lost");
+      disk.lose(name);
+    } else {
+      changeByte(name);
+    }
+    return true;
+  }
+
+  /// The node has given up its checkpoints, because of a value that no peer has any more.
+  void checkpointsAbandoned() {
+    EntryId base = base();
+    if (base.index() > 0) {
+      world.safety().disk(id).lostSnapshotUpTo(base);
+    }
+  }
+
+  private void changeByte(String name) {
     world.note(id, name + " of " + id + " rots");
     byte[] bytes = disk.contents(name);
     bytes[random.nextInt(bytes.length)] ^= (byte) (1 + random.nextInt(255));

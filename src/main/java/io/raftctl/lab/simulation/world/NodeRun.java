@@ -22,10 +22,13 @@ import io.raftctl.node.PendingRequests;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
+import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.node.time.LeaseClock;
 import io.raftctl.node.time.PeerDistances;
 import io.raftctl.node.time.Ticks;
+import io.raftctl.node.values.ValueOptions;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
@@ -61,7 +64,13 @@ import org.jspecify.annotations.Nullable;
 /// substitutes for its threads.
 public final class NodeRun implements AutoCloseable {
   private static final int INTRODUCTION_TICKS = 50;
+  private static final int SLOW_VALUES_ONE_IN = 50;
+  private static final int DEFRAGMENT_TIMEOUTS_MAX = 60;
   private static final long NEVER = Long.MAX_VALUE;
+
+  /// A store that stands in for a program keeps its whole state, as a program does.
+  private static final ValueOptions NO_VALUE_FILES =
+      new ValueOptions(Integer.MAX_VALUE, 1, 0, Long.MAX_VALUE);
 
   private final SimulatedNode node;
   private final NodeId id;
@@ -139,7 +148,18 @@ public final class NodeRun implements AutoCloseable {
     ObservedMachine observed = new ObservedMachine(node, work);
     SessionMachine machine = new SessionMachine(observed, sessions);
     machine.replyRule((at, run) -> observed.passed(at, run.get()));
-    NodeStorage.Recovered applied = storage.recover(machine);
+    NodeLog notes = line -> world.note(id, id + ": " + line);
+    ValueStore values =
+        new ValueStore(
+            snapshotStore.values(),
+            world.config().core().appliesAsync() ? NO_VALUE_FILES : world.config().core().values(),
+            new ValueStore.Environment(
+                this::onPageCache,
+                this::onPageCache,
+                this::planTurn,
+                served::foundCorruptValue,
+                notes));
+    NodeStorage.Recovered applied = storage.recover(machine, values);
     world.safety().recovered(id, applied.last(), saved);
     HardState hardState = world.injectedBug().recovered(store.hardState());
     Rules rules = world.injectedBug().rules(id);
@@ -152,7 +172,6 @@ public final class NodeRun implements AutoCloseable {
             : new InlineApplier(machine, pending, applied);
     turnCoverage = new TurnCoverage(world.coverage());
     invariants = new NodeInvariants(raft, store, config.limits());
-    NodeLog notes = line -> world.note(id, id + ": " + line);
     Snapshots.Environment threads =
         new Snapshots.Environment(
             action -> inBackground(saving, action),
@@ -160,10 +179,10 @@ public final class NodeRun implements AutoCloseable {
             this::send,
             this::arrive,
             notes);
-    Snapshots snapshots = new Snapshots(id, storage, machine, threads);
+    Snapshots snapshots = new Snapshots(id, storage, machine, values, threads);
     MemoryGuard memory =
         new MemoryGuard(
-            node::memoryPermille,
+            new Memory(1000, node::memoryPermille),
             () -> 0,
             command -> world.keepsHistory() && observed.frees(command));
     loop = new NodeLoop(raft, store, this::sync, this::send, pending, applier, snapshots, memory);
@@ -268,7 +287,7 @@ public final class NodeRun implements AutoCloseable {
   private Applier asyncApplier(
       SessionMachine machine, NodeStorage.Recovered applied, ObservedMachine observed) {
     long ticksMax = 10L * world.config().core().electionTicks();
-    ReplyGate replies = new ReplyGate(ticksMax, observed::discardState);
+    ReplyGate replies = new ReplyGate(ticksMax, observed::loseState);
     AsyncApplier applier =
         new AsyncApplier(
             machine,
@@ -305,6 +324,12 @@ public final class NodeRun implements AutoCloseable {
     if (queue.size() == 1) {
       planNext(queue);
     }
+  }
+
+  /// Runs a read or a write of values like another thread. Most of them wait for no sync.
+  private void onPageCache(Runnable action) {
+    boolean isSlow = random.nextInt(SLOW_VALUES_ONE_IN) == 0;
+    planOnDisk(20 + random.nextLong(isSlow ? world.syncMicrosMax() : 200), action);
   }
 
   private void planNext(Deque<Runnable> queue) {
@@ -381,7 +406,7 @@ public final class NodeRun implements AutoCloseable {
     invariants.check();
     if (!storage.held().equals(held)) {
       held = storage.held();
-      held.forEach(snapshot -> world.safety().holds(id, snapshot));
+      held.forEach(snapshot -> world.safety().holds(id, node.identified(snapshot)));
     }
     if (!raft.members().equals(followed)) {
       followed = raft.members();
@@ -514,6 +539,11 @@ public final class NodeRun implements AutoCloseable {
     waiting.forEach(action -> plan(0, action));
   }
 
+  /// The last entry in the newest snapshot, or [EntryId#NONE].
+  EntryId newestSnapshot() {
+    return storage.held().isEmpty() ? EntryId.NONE : storage.held().getLast().last();
+  }
+
   /// Whether the node can recover without its newest snapshot: the log continues from an older one,
   /// and the newest one has not replaced the log.
   boolean hasSpareSnapshot() {
@@ -547,6 +577,25 @@ public final class NodeRun implements AutoCloseable {
     planWaking();
     introduceAgain();
     services.begin();
+    if (loop.snapshots().values().options().smallBytesMax() < ValueOptions.SMALL_BYTES_MAX) {
+      defragmentLater();
+    }
+  }
+
+  /// Makes a node with many value files use and clean them, however seldom it takes snapshots.
+  private void defragmentLater() {
+    plan(
+        random.nextLong(DEFRAGMENT_TIMEOUTS_MAX * world.config().core().electionMicros()),
+        () -> {
+          if (!world.isSettling()) {
+            var _ =
+                loop.snapshots()
+                    .saver()
+                    .defragment()
+                    .thenRun(() -> world.coverage().reach(Mark.DEFRAGMENTED));
+            defragmentLater();
+          }
+        });
   }
 
   private void introduceAgain() {

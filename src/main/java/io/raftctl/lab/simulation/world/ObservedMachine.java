@@ -6,9 +6,12 @@ import io.raftctl.lab.simulation.invariants.TurnWork;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.Values;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +59,7 @@ final class ObservedMachine implements StoreMachine {
   public Reply apply(long index, byte[] command) {
     if (index == lostAt && lossesLeft > 0) {
       lossesLeft--;
-      discardState();
+      loseState();
       throw new MachineLostException("lost again at " + index);
     }
     // Only an external program loses its state, and only while there are faults.
@@ -101,14 +104,12 @@ final class ObservedMachine implements StoreMachine {
       state.append(keys.revision()).append(' ').append(keys.compactedRevision()).append('\n');
       state.append(keys.leases()).append('\n');
     }
-    for (String key : query("keys").lines().toList()) {
-      state.append(key).append('=').append(query("get " + key)).append('\n');
+    for (KeyValue pair : ((KeySpace) machine.state()).pairs(KeyRange.ALL)) {
+      // The loop reads no large value. The replies and the snapshots show their content.
+      Object value = pair.isLarge() ? pair.valueLength() + " bytes" : pair.value();
+      state.append(pair.key()).append('=').append(value).append('\n');
     }
     return state.toString();
-  }
-
-  private String query(String text) {
-    return machine.query(text.getBytes(StandardCharsets.UTF_8)).text();
   }
 
   /// The store itself. A machine that loses its state replaces it.
@@ -137,6 +138,27 @@ final class ObservedMachine implements StoreMachine {
   }
 
   @Override
+  public boolean isWaiting() {
+    return machine.isWaiting();
+  }
+
+  @Override
+  public void keepValuesIn(Values values) {
+    machine.keepValuesIn(values);
+  }
+
+  @Override
+  public long heapBytes() {
+    return machine.heapBytes();
+  }
+
+  @Override
+  public void discardState() {
+    world.coverage().reach(Mark.STATE_DISCARDED);
+    machine.discardState();
+  }
+
+  @Override
   public @Nullable String reasonToRefuse(byte[] command) {
     return machine.reasonToRefuse(command);
   }
@@ -156,7 +178,7 @@ final class ObservedMachine implements StoreMachine {
     machine.beginRestored(revision);
   }
 
-  void discardState() {
+  void loseState() {
     machine = new KeyValueStore();
     lost = true;
     observed = null;

@@ -60,6 +60,11 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
   }
 
   @Override
+  public CompletableFuture<Result.Range> readStale(Forwarding to, Request.Range range) {
+    return send(to, (at, caller) -> at.store().readStale(caller, range, Result.Range.class));
+  }
+
+  @Override
   public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
     return send(to, (at, caller) -> at.store().leases().renew(caller, lease));
   }

@@ -13,10 +13,13 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
+import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
@@ -24,14 +27,18 @@ import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.Executor;
@@ -75,11 +82,19 @@ public final class SimulatedNode {
   /// Whether the disk may have lost the term and the vote, and the node does not vote again yet.
   private boolean forgot;
 
+  /// Whether a value file has rotted on this disk.
+  private boolean mayHaveCorruptValues;
+
   /// Whether the disk was full at the node's last turn.
   private boolean wasDiskFull;
 
   /// The number of entries that were repaired since the last start.
   private long repairsSeen;
+
+  /// The same for values, and the size of the value files at the last turn.
+  private long valueRepairsSeen;
+
+  private long valueBytes;
 
   private @Nullable NodeRun run;
 
@@ -127,6 +142,22 @@ public final class SimulatedNode {
 
   SnapshotStore openSnapshots() {
     return SnapshotStore.open(disk, CLUSTER);
+  }
+
+  /// A snapshot of this node with its length and checksum, so that it can be compared with those of
+  /// other nodes. It stays unidentified if it is corrupt or gone.
+  Snapshot identified(Snapshot snapshot) {
+    try {
+      for (String name : snapshot.isIdentified() ? List.<String>of() : SnapshotStore.names(disk)) {
+        if (SnapshotStore.index(name) == snapshot.last().index()) {
+          world.coverage().reach(Mark.CHECKPOINT_WRITTEN);
+          return SnapshotStore.inspect(disk, CLUSTER, name, SnapshotReader::verify).value();
+        }
+      }
+    } catch (IOException e) {
+      Violation.unless(mayHaveCorruptValues, "snapshot: node %s cannot read it: %s", id, e);
+    }
+    return snapshot;
   }
 
   public long incarnation() {
@@ -311,7 +342,9 @@ public final class SimulatedNode {
 
   /// A disk error has ended the process, which restarts after a while.
   void failed(StorageException cause) {
-    if (!DiskTrouble.explains(cause)) {
+    if (mayHaveCorruptValues && cause.getCause() instanceof UnreadableValueException) {
+      new DiskRot(id, world, disk, random).checkpointsAbandoned();
+    } else if (!DiskTrouble.explains(cause)) {
       throw new Violation(
           "storage: node " + id + " refuses its own disk: " + cause.getMessage(), cause);
     }
@@ -332,6 +365,7 @@ public final class SimulatedNode {
       world.coverage().reach(Mark.POWER_FAILED);
       boolean ran = run != null;
       boolean spare = run != null && run.hasSpareSnapshot();
+      EntryId checkpoint = run == null ? EntryId.NONE : run.newestSnapshot();
       end(disk::crash);
       DiskRot rot = new DiskRot(id, world, disk, random);
       forgot |= rot.hardState(ran);
@@ -340,6 +374,9 @@ public final class SimulatedNode {
         rot.newestSnapshot();
       } else if (world.config().disks().damagesSnapshots()) {
         rot.allSnapshots();
+      }
+      if (checkpoint.index() > 0 && world.config().disks().damagesSnapshots()) {
+        mayHaveCorruptValues |= rot.values(checkpoint);
       }
     }
   }
@@ -350,6 +387,8 @@ public final class SimulatedNode {
     run = null;
     wasDiskFull = false;
     repairsSeen = 0;
+    valueRepairsSeen = 0;
+    valueBytes = 0;
     pausedUntilMicros = 0;
     clock.resume();
     trouble.nodeEnded();
@@ -380,7 +419,7 @@ public final class SimulatedNode {
   /// Crashes the node, and creates another cluster from its disk.
   public void recoverCluster() {
     NodeRun last = run;
-    if (last == null || last.loop.raft().damage().any()) {
+    if (last == null || last.loop.raft().damage().any() || mayHaveCorruptValues) {
       return;
     }
     world.note(id, id + " is the only node left");
@@ -388,6 +427,10 @@ public final class SimulatedNode {
     SimulatedDisk empty = new SimulatedDisk("recovered", random.split());
     world.coverage().reach(Mark.RECOVERED);
     new RecoveredCluster(logOptions(Runnable::run)).check(disk, world.safety().disk(id), empty);
+  }
+
+  boolean mayHaveCorruptValues() {
+    return mayHaveCorruptValues;
   }
 
   public boolean lostDisk() {
@@ -418,10 +461,25 @@ public final class SimulatedNode {
     world.coverage().reach(Mark.ENTRY_REPAIRED, raft.repaired() - repairsSeen);
     repairsSeen = raft.repaired();
     trouble.turned(raft);
+    countWork(loop.snapshots().values());
     if (wasDiskFull != loop.isDiskFull()) {
       world.note(id, id + (wasDiskFull ? " has disk space again" : " is short of disk space"));
       world.coverage().reach(Mark.DISK_FULL_AND_HEALED, wasDiskFull ? 1 : 0);
       wasDiskFull = loop.isDiskFull();
+    }
+  }
+
+  private void countWork(ValueStore values) {
+    if (values.isUsed()) {
+      world.coverage().reach(Mark.VALUE_REPAIRED, values.corrupt().repaired() - valueRepairsSeen);
+      valueRepairsSeen = values.corrupt().repaired();
+      long before = valueBytes;
+      valueBytes = values.files().bytes();
+      world.coverage().reach(Mark.VALUE_FILE_REMOVED, valueBytes < before ? 1 : 0);
+      Violation.unless(
+          mayHaveCorruptValues || values.corrupt().count() == 0,
+          "durability: node %s has lost a value, although its disk is intact",
+          id);
     }
   }
 

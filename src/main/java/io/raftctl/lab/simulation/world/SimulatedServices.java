@@ -37,6 +37,7 @@ import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.request.RequestRules;
@@ -117,6 +118,7 @@ public final class SimulatedServices implements Background {
   void begin() {
     if (store != null) {
       store.start(new Retention.Unlimited(), PROGRESS_INTERVAL);
+      store.startRepairs(line -> node.world().note(node.id(), node.id() + ": " + line));
     }
     if (node.world().keepsHistory()) {
       keepHistory();
@@ -248,6 +250,7 @@ public final class SimulatedServices implements Background {
     return switch (RequestException.unwrap(failure)) {
       case RequestException problem -> problem;
       case CancellationException cancelled -> RequestException.of(cancelled);
+      case UnreadableValueException unreadable -> RequestException.of(unreadable);
       case Throwable fault -> throw new Violation("service: " + Violation.text(fault), fault);
     };
   }

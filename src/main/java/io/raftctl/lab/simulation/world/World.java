@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ public final class World {
   private final TreeMap<NodeId, Address> settings = new TreeMap<>();
   private final TreeMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
   private final List<SimulatedNode> machines;
+  private Consumer<Raft> afterEachTurn = _ -> {};
   private final Safety safety;
   private final CancelledWrites cancelledWrites = new CancelledWrites();
   private final ClusterStates states;
@@ -254,12 +256,18 @@ public final class World {
 
   /// Shows the state of a node after a turn to the observers.
   public void turned(Raft raft) {
+    afterEachTurn.accept(raft);
     states.turned(raft);
     observers.events().turned(nowMicros(), raft.id());
     HarmFinder harms = injectedBug.harms();
     if (harms != null) {
       harms.turned(raft);
     }
+  }
+
+  /// Lets a schedule of faults see the core of each node after its turns.
+  public void afterEachTurn(Consumer<Raft> listener) {
+    afterEachTurn = listener;
   }
 
   /// Tells the observers that a node is down.
@@ -322,6 +330,7 @@ public final class World {
         && voters().stream().allMatch(voter -> safety.disk(voter).lastIndex() > 0)
         && safety.members().incarnations().keySet().containsAll(voters())
         && voters().stream().noneMatch(voter -> safety.disk(voter).lacksSnapshot())
+        && machines.stream().noneMatch(SimulatedNode::mayHaveCorruptValues)
         && machines.stream().allMatch(node -> node.remembers() && !node.lostDisk());
   }
 
@@ -338,7 +347,8 @@ public final class World {
     // If members change, all remaining ones must have the entries.
     boolean stay = config.membersStay();
     List<NodeId> others = members().stream().filter(member -> !member.equals(loser)).toList();
-    Predicate<NodeId> holds = member -> safety.disk(member).holdsAllUpTo(base);
+    Predicate<NodeId> holds =
+        member -> safety.disk(member).holdsAllUpTo(base) && !node(member).mayHaveCorruptValues();
     // With an external program, a node needs a leader's marks (ReplyMark) to apply entries, so the
     // others must be able to elect a leader.
     boolean canLead = safety.members().hasQuorum(it -> !it.equals(loser) && holds.test(it));
@@ -346,6 +356,15 @@ public final class World {
         && others.stream().anyMatch(holds)
         && (canLead || !config.core().appliesAsync())
         && (stay || others.stream().allMatch(holds));
+  }
+
+  /// Whether the values of a node's checkpoint may rot: the other nodes have them, and keep them.
+  boolean mayLoseValues(NodeId loser, EntryId checkpoint) {
+    return config.membersStay()
+        && mayLoseSnapshot(loser, checkpoint)
+        && machines.stream()
+            .filter(other -> !other.id().equals(loser))
+            .noneMatch(it -> it.mayHaveCorruptValues() || safety.disk(it.id()).lacksSnapshot());
   }
 
   /// The committed members.

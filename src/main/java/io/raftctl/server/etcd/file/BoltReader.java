@@ -41,6 +41,9 @@ final class BoltReader {
   /// The position of the page that was read last, for messages.
   private long position;
 
+  /// Whether the current bucket has no page of its own.
+  private boolean isInline;
+
   @FunctionalInterface
   interface Rows {
     void take(ByteBuffer key, ByteBuffer value) throws IOException;
@@ -78,6 +81,12 @@ final class BoltReader {
     return meta.getLong(PAGE_HEAD + 48);
   }
 
+  /// The position in the file of a value that [Rows#take] is being given. Returns -1 for a bucket
+  /// that is stored within the page of its parent.
+  long positionOf(ByteBuffer value) {
+    return isInline ? -1 : position + value.arrayOffset();
+  }
+
   /// The meta at a position; null if it is not intact.
   private @Nullable ByteBuffer meta(long at) throws IOException {
     ByteBuffer page = bytes(at, PAGE_HEAD + META_FIELDS + Long.BYTES);
@@ -103,7 +112,8 @@ final class BoltReader {
     }
     require(head.limit() >= BUCKET_HEAD, "a bucket has no root");
     long root = head.order(LITTLE_ENDIAN).getLong(0);
-    if (root == 0) {
+    isInline = root == 0;
+    if (isInline) {
       read(head.slice(BUCKET_HEAD, head.limit() - BUCKET_HEAD).order(LITTLE_ENDIAN), 0, rows);
     } else {
       read(root, 0, rows);

@@ -4,7 +4,9 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.raftctl.proto.etcd.StoredLease;
 import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.AccessTable;
@@ -18,6 +20,7 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Lease;
 import io.raftctl.store.request.StoreException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -54,6 +57,8 @@ public final class EtcdSnapshot {
   public static final int START_BYTES = BoltFormat.PAGE_HEAD + Integer.BYTES;
 
   private static final int REVISION_BYTES = 17;
+  private static final int VALUE_TAG =
+      io.raftctl.proto.etcd.KeyValue.VALUE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   private static final List<String> COMPACTIONS =
       List.of("finishedCompactRev", "scheduledCompactRev");
   private static final List<String> EMPTY =
@@ -174,14 +179,21 @@ public final class EtcdSnapshot {
   }
 
   /// The content of a database.
-  public record Content(KeySpace keys, UserTable users) {
+  ///
+  /// @param values the open database, which has the large values of the keys
+  public record Content(KeySpace keys, UserTable users, FileValues values) implements Closeable {
+    @Override
+    public void close() throws IOException {
+      values.close();
+    }
+
     /// The users as a part of the replicated state, after the entry with this index.
     public AccessTable access(long index) {
       return users.isUsed() ? new AccessTable(index, TreePMap.empty(), users) : AccessTable.EMPTY;
     }
   }
 
-  /// Reads a snapshot into memory.
+  /// Reads the keys of a snapshot. Its large values stay in the file, which may be deleted.
   ///
   /// @param name of the file in messages
   /// @throws SnapshotDamagedException if it is not intact
@@ -208,28 +220,34 @@ public final class EtcdSnapshot {
 
   /// The same for a database without a hash.
   static Content readDatabase(Path file, String name) throws IOException {
-    try (FileChannel channel = FileChannel.open(file)) {
+    FileChannel channel = FileChannel.open(file);
+    Content content = null;
+    try {
       Set<Long> detached = new TreeSet<>();
-      Content content = null;
       while (content == null) {
         List<String> buckets = List.of("key", "lease", "meta", "auth", "authUsers", "authRoles");
-        content = content(new BoltReader(channel, name, buckets), detached);
+        content =
+            content(new BoltReader(channel, name, buckets), new FileValues(channel), detached);
       }
       return content;
+    } finally {
+      if (content == null) {
+        channel.close();
+      }
     }
   }
 
   /// Etcd keeps a key whose lease is gone. Such keys are read a second time, without the lease.
   ///
   /// @return null if leases were added to `detached`
-  private static @Nullable Content content(BoltReader database, Set<Long> detached)
-      throws IOException {
+  private static @Nullable Content content(
+      BoltReader database, FileValues values, Set<Long> detached) throws IOException {
     database.require(database.has("key"), "it is not a database of etcd");
     try {
-      KeyImport keys = keys(database, detached);
+      KeyImport keys = keys(database, values, detached);
       return detached.addAll(keys.missingLeases())
           ? null
-          : new Content(keys.finish(), AuthRecords.read(database));
+          : new Content(keys.finish(), AuthRecords.read(database), values);
     } catch (InvalidProtocolBufferException e) {
       throw database.damaged("a key, a lease or a user cannot be read");
     } catch (KeyImport.ContradictionException | IllegalArgumentException e) {
@@ -238,7 +256,8 @@ public final class EtcdSnapshot {
   }
 
   /// @param detached the leases from which keys are detached
-  private static KeyImport keys(BoltReader database, Set<Long> detached) throws IOException {
+  private static KeyImport keys(BoltReader database, FileValues values, Set<Long> detached)
+      throws IOException {
     long[] compacted = {0};
     database.read(
         "meta",
@@ -255,12 +274,17 @@ public final class EtcdSnapshot {
           StoredLease lease = StoredLease.parseFrom(value);
           keys.addLease(lease.getID(), lease.getTTL());
         });
-    database.read("key", (key, value) -> addRow(key, value, keys, detached, database));
+    database.read("key", (key, value) -> addRow(key, value, keys, detached, database, values));
     return keys;
   }
 
   private static void addRow(
-      ByteBuffer key, ByteBuffer value, KeyImport keys, Set<Long> detached, BoltReader database)
+      ByteBuffer key,
+      ByteBuffer value,
+      KeyImport keys,
+      Set<Long> detached,
+      BoltReader database,
+      FileValues values)
       throws IOException {
     boolean isDeletion = key.limit() == REVISION_BYTES + 1;
     database.require(isDeletion || key.limit() == REVISION_BYTES, "a revision is wrong");
@@ -275,16 +299,35 @@ public final class EtcdSnapshot {
         isDeletion || (row.getModRevision() == revision && row.getVersion() > 0),
         "a key is stored under another revision than its own");
     Bytes name = Bytes.wrap(row.getKey().toByteArray());
+    if (isDeletion) {
+      keys.add(KeyValue.deleted(name, revision));
+      return;
+    }
+    long lease = detached.contains(row.getLease()) ? 0 : row.getLease();
     Bytes content = Bytes.wrap(row.getValue().toByteArray());
+    KeyValue pair =
+        KeyValue.of(name, content, row.getCreateRevision(), revision, row.getVersion(), lease);
+    long position = database.positionOf(value);
+    boolean staysInFile = position >= 0 && FileValues.isLarge(content.length());
     keys.add(
-        isDeletion
-            ? KeyValue.of(name, Bytes.EMPTY, 0, revision, 0, 0)
-            : KeyValue.of(
-                name,
-                content,
-                row.getCreateRevision(),
-                revision,
-                row.getVersion(),
-                detached.contains(row.getLease()) ? 0 : row.getLease()));
+        staysInFile
+            ? pair.withValue(values.at(position + offsetOfValue(value), content.length()))
+            : pair);
+  }
+
+  /// The position of the value within a row. If the field occurs twice, the last one counts.
+  private static int offsetOfValue(ByteBuffer row) throws IOException {
+    CodedInputStream fields = CodedInputStream.newInstance(row);
+    int offset = 0;
+    for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
+      if (tag == VALUE_TAG) {
+        int length = fields.readRawVarint32();
+        offset = fields.getTotalBytesRead();
+        fields.skipRawBytes(length);
+      } else {
+        fields.skipField(tag);
+      }
+    }
+    return offset;
   }
 }

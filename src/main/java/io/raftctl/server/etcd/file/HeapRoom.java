@@ -1,12 +1,9 @@
 package io.raftctl.server.etcd.file;
 
 import io.raftctl.storage.StorageException;
-import java.io.FilterInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 
 /// Ends the reading of a snapshot before its keys fill the heap. Java would end the whole process.
-public final class HeapRoom {
+final class HeapRoom {
   private HeapRoom() {}
 
   /// @param bytes the size of the next key with its value
@@ -27,16 +24,5 @@ public final class HeapRoom {
   private static long free() {
     Runtime java = Runtime.getRuntime();
     return java.maxMemory() - java.totalMemory() + java.freeMemory();
-  }
-
-  /// A stream whose reader keeps all its bytes in the heap.
-  public static InputStream checking(InputStream input) {
-    return new FilterInputStream(input) {
-      @Override
-      public int read(byte[] bytes, int from, int length) throws IOException {
-        require(length);
-        return in.read(bytes, from, length);
-      }
-    };
   }
 }

@@ -14,7 +14,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.server.connection.MessageView;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -149,7 +149,10 @@ public final class JsonMessages {
     for (Object element : field.isRepeated() ? (List<?>) value : List.of(value)) {
       text.append(separator);
       if (element instanceof ByteString bytes) {
-        printBase64(bytes.asReadOnlyByteBuffer(), text.append('"'));
+        printBase64(bytes.newInput(), text.append('"'));
+        text.append('"');
+      } else if (element instanceof MessageView.StreamedBytes bytes) {
+        printBase64(bytes.content().get(), text.append('"'));
         text.append('"');
       } else {
         print(element, text);
@@ -160,10 +163,11 @@ public final class JsonMessages {
   }
 
   /// Prints the remaining bytes in Base64, piece by piece.
-  public static void printBase64(ByteBuffer bytes, Appendable text) throws IOException {
-    while (bytes.hasRemaining()) {
-      byte[] piece = new byte[Math.min(bytes.remaining(), SHORT_BYTES_MAX / 2)];
-      bytes.get(piece);
+  public static void printBase64(InputStream bytes, Appendable text) throws IOException {
+    int length = SHORT_BYTES_MAX / 2;
+    for (byte[] piece = bytes.readNBytes(length);
+        piece.length > 0;
+        piece = bytes.readNBytes(length)) {
       text.append(Base64.getEncoder().encodeToString(piece));
     }
   }

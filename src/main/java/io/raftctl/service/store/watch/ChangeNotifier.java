@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Tells watches which revisions change their keys. The watches read the events themselves from the
 /// history of the store, so nothing is stored for a slow one.
@@ -32,6 +33,10 @@ public final class ChangeNotifier {
   private final NodeStore store;
   private final CompactedHistories histories;
   private volatile boolean isWatched;
+
+  /// Whether the store was without its state for a while, to load a snapshot. A watch may have
+  /// looked for its events in vain then.
+  private final AtomicBoolean wasEmpty = new AtomicBoolean();
 
   // The fields below are guarded by this object.
 
@@ -68,6 +73,9 @@ public final class ChangeNotifier {
     store.onChange(
         () -> {
           histories.changed(isWatched);
+          if (store.keySpace() == null && isWatched) {
+            wasEmpty.set(true);
+          }
           if (isWatched) {
             reports.request();
           }
@@ -130,6 +138,9 @@ public final class ChangeNotifier {
   /// @return the revision up to which all changes are reported
   public synchronized long reportAll() {
     long newest = store.keysOrNone().revision();
+    if (newest > 0 && wasEmpty.getAndSet(false)) {
+      watched.forEach(each -> each.changed(1));
+    }
     while (reported < newest) {
       long next = reported + 1;
       KeySpace keys = keysFor(next);

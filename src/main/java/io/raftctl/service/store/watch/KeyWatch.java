@@ -196,6 +196,6 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   }
 
   private static long bytes(KeyValue pair) {
-    return (long) PAIR_BYTES + pair.key().length() + pair.value().length();
+    return (long) PAIR_BYTES + pair.length();
   }
 }

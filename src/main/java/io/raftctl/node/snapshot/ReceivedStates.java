@@ -1,0 +1,182 @@
+package io.raftctl.node.snapshot;
+
+import io.raftctl.node.Applier;
+import io.raftctl.node.values.ValueLoader;
+import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.EntryId;
+import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.session.SessionMachine;
+import io.raftctl.storage.NoRoomException;
+import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotReader;
+import io.raftctl.storage.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/// Loads the snapshots that a node has received, and hands their states to the applier.
+///
+/// A snapshot is usually loaded before the core learns of it. If the node's own state is large,
+/// both might not fit into the heap. Then the snapshot is only verified at first. When the core
+/// installs it, the applier discards the old state, and waits until the new one is loaded.
+public final class ReceivedStates {
+  /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
+  private static final int RETRY_TICKS = 50;
+
+  private final SnapshotStore store;
+  private final SessionMachine machine;
+  private final ValueStore values;
+  private final SnapshotSaver saver;
+  private final Executor moving;
+
+  /// The snapshots that are not installed yet, by the index of their last entry.
+  private final ConcurrentNavigableMap<Long, Received> received = new ConcurrentSkipListMap<>();
+
+  /// The states that were loaded after their installation.
+  private final Queue<Received> loadedLate = new ConcurrentLinkedQueue<>();
+
+  /// The installed snapshot for which the applier waits, or null. Changed by the loop's thread.
+  private volatile @Nullable EntryId awaited;
+
+  private volatile boolean isRetryDue;
+  private int ticks;
+
+  /// @param state null if the snapshot is only verified
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Received(byte[] configuration, @Nullable AppliedState state, ValueLoader loader) {}
+
+  ReceivedStates(
+      SnapshotStore store,
+      SessionMachine machine,
+      ValueStore values,
+      SnapshotSaver saver,
+      Executor moving) {
+    this.store = store;
+    this.machine = machine;
+    this.values = values;
+    this.saver = saver;
+    this.moving = moving;
+  }
+
+  /// Verifies a complete snapshot and adds it to the directory, on the thread that receives.
+  void finish(Snapshot snapshot) throws IOException {
+    StoreMachine keys = machine.store();
+    boolean loadsLater =
+        awaited != null || (keys != null && keys.heapBytes() > values.options().oldStateBytesMax());
+    ValueLoader loader = new ValueLoader(values);
+    try {
+      SnapshotStore.Loaded<Received> loaded =
+          store.finish(
+              snapshot, reader -> loadsLater ? verified(reader, loader) : loaded(reader, loader));
+      received.put(snapshot.last().index(), loaded.value());
+    } catch (IOException | StorageException e) {
+      loader.discard();
+      throw e;
+    }
+  }
+
+  private static Received verified(SnapshotReader reader, ValueLoader loader) throws IOException {
+    var _ = reader.verify();
+    AppliedState.requireConfiguration(reader);
+    return new Received(reader.header().configuration(), null, loader);
+  }
+
+  private Received loaded(SnapshotReader reader, ValueLoader loader) throws IOException {
+    AppliedState state = AppliedState.loader(machine, loader).load(reader);
+    return new Received(state.configuration(), state, loader);
+  }
+
+  /// The members by a received snapshot; null if it names none, or is installed already.
+  @Nullable Configuration members(EntryId last) {
+    Received known = received.get(last.index());
+    return known == null || known.configuration.length == 0
+        ? null
+        : ConfigurationFormat.decode(known.configuration);
+  }
+
+  /// Replaces the applier's state by that of a received snapshot, now or after it is loaded.
+  public void install(EntryId last, Applier applier) {
+    Received known = received.get(last.index());
+    if (known == null) {
+      throw new AssertionError("no snapshot up to " + last + " was received");
+    }
+    EntryId earlier = awaited;
+    if (earlier != null && earlier.index() >= last.index()) {
+      return;
+    }
+    if (known.state != null) {
+      awaited = null;
+      applier.restore(known.state);
+    } else if (last.index() > applier.applied().index()) {
+      awaited = last;
+      applier.discardState();
+      moving.execute(this::loadAwaited);
+    }
+  }
+
+  private void loadAwaited() {
+    EntryId last = awaited;
+    if (last == null) {
+      return;
+    }
+    ValueLoader loader = new ValueLoader(values);
+    try {
+      loadedLate.add(store.reload(last, reader -> loaded(reader, loader)));
+      values.wakeLoop();
+    } catch (NoRoomException e) {
+      loader.discard();
+      isRetryDue = true;
+    } catch (IOException e) {
+      throw StorageException.failed(e); // The node has no state, and its next start gets one.
+    }
+  }
+
+  /// Gives the applier the state for which it waits, if that is loaded by now.
+  public void restoreLoaded(Applier applier) {
+    for (Received late = loadedLate.poll(); late != null; late = loadedLate.poll()) {
+      if (late.state != null && late.state.last().equals(awaited)) {
+        awaited = null;
+        applier.restore(late.state);
+      }
+      release(late);
+    }
+  }
+
+  /// Whether the node has no state, because the disk is too full for the values of a snapshot.
+  public boolean lacksRoom() {
+    return isRetryDue;
+  }
+
+  public void tick() {
+    if (isRetryDue && ++ticks % RETRY_TICKS == 0) {
+      isRetryDue = false;
+      moving.execute(this::loadAwaited);
+    }
+  }
+
+  /// Forgets received states up to `last`: they are installed or not needed.
+  ///
+  /// @return the received state up to `last`; null if there is none
+  public @Nullable AppliedState settled(EntryId last) {
+    Received known = received.get(last.index());
+    Map<Long, Received> older = received.headMap(last.index(), true);
+    older.values().forEach(this::release);
+    older.clear();
+    return known == null ? null : known.state;
+  }
+
+  private void release(Received ended) {
+    ended.loader.release();
+    if (ended.loader.hasCopied()) {
+      saver.wantCheckpoint();
+    }
+  }
+}

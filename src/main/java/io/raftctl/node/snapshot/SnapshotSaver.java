@@ -1,0 +1,289 @@
+package io.raftctl.node.snapshot;
+
+import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.Input;
+import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.statemachine.UnreadableValueException;
+import io.raftctl.storage.NoRoomException;
+import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a node takes a snapshot, writes it in the background, and removes the files that
+/// are no longer needed afterwards. The loop's thread calls the methods, unless they say otherwise.
+///
+/// A state with large values is saved as a checkpoint, once all members understand that format.
+///
+/// A snapshot is due when the log since the last one has the configured size, and is long enough to
+/// be worth the writes: as long as the last snapshot, or eight times as long as the last
+/// checkpoint. While a peer catches up, only the first rule counts, so that a transfer has time to
+/// finish.
+///
+/// If a snapshot cannot be written, the log stays as it was, and the node tries again.
+public final class SnapshotSaver {
+  /// A requested snapshot that could not be written is tried again after this time: 15 s with the
+  /// default heartbeat interval of 75 ms, which has 5 ticks.
+  private static final int RETRY_TICKS = 1000;
+
+  /// The interval of the work that no entry causes.
+  private static final int UPKEEP_TICKS = 50;
+
+  private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 8;
+
+  private final NodeStorage storage;
+  private final SnapshotStore store;
+  private final ValueStore values;
+  private final Snapshots.Environment environment;
+  private final Consumer<String> report;
+
+  /// The defragmentations for which the next turn takes the state.
+  private final Queue<CompletableFuture<Void>> defragmentations = new ConcurrentLinkedQueue<>();
+
+  /// Bytes of entries applied since the last snapshot was taken.
+  private long bytes;
+
+  private int ticks;
+  private boolean isUpkeepDue;
+  private volatile boolean saving;
+
+  /// Whether a snapshot is needed regardless of the number of bytes: one was found damaged, here or
+  /// at a peer, or the disk is full.
+  private volatile boolean wanted;
+
+  /// Whether a checkpoint is needed even if no entry was applied since the last snapshot.
+  private volatile boolean isCheckpointWanted;
+
+  /// Whether a requested snapshot could not be written, and none was written since. While `saving`
+  /// is set, only the thread that takes the snapshot changes this field; otherwise only the loop's
+  /// thread does.
+  private volatile boolean failed;
+
+  private int ticksSinceFailure;
+
+  /// One snapshot.
+  ///
+  /// @param round as in [ValueFiles#beginRound]
+  /// @param isRequested whether it is retried after a failure
+  /// @param defragmented the requests that it answers; usually none
+  private record Job(long round, boolean isRequested, List<CompletableFuture<Void>> defragmented) {
+    boolean defragments() {
+      return !defragmented.isEmpty();
+    }
+  }
+
+  /// @param report takes a line about a failure
+  SnapshotSaver(
+      NodeStorage storage,
+      ValueStore values,
+      Snapshots.Environment environment,
+      Consumer<String> report) {
+    this.storage = storage;
+    this.store = storage.snapshots();
+    this.values = values;
+    this.environment = environment;
+    this.report = report;
+    List<Snapshot> held = store.snapshots();
+    // The start has copied the values out of a snapshot that is no checkpoint.
+    this.isCheckpointWanted = values.isUsed() && !held.isEmpty() && held.getLast().isIdentified();
+  }
+
+  /// Counts the bytes of applied entries and takes a snapshot if one is due.
+  ///
+  /// @param state requests the current state; the answer is null if there is none
+  public void applied(
+      long newBytes,
+      BooleanSupplier isPeerCatchingUp,
+      Consumer<Consumer<@Nullable AppliedState>> state) {
+    bytes += newBytes;
+    if (saving) {
+      return;
+    }
+    if (isUpkeepDue) {
+      isUpkeepDue = false;
+      upkeep(state);
+    }
+    if (wanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
+      List<CompletableFuture<Void>> defragmented = new ArrayList<>();
+      while (!defragmentations.isEmpty()) {
+        defragmented.add(defragmentations.remove());
+      }
+      Job job = new Job(values.files().beginRound(), wanted, defragmented);
+      saving = true;
+      wanted = false;
+      bytes = 0;
+      state.accept(now -> saveInBackground(now, job));
+    }
+  }
+
+  private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
+    if (isCheckpointWanted && !failed) {
+      state.accept(now -> wanted |= now != null && allowsCheckpoint(now));
+    }
+    if (!values.files().unused().isEmpty()) {
+      environment.saving().execute(this::removeUnusedValues); // Their last reader has ended.
+    }
+  }
+
+  private boolean isDue(BooleanSupplier isPeerCatchingUp) {
+    List<Snapshot> held = store.snapshots();
+    if (bytes < storage.snapshotBytes() || held.isEmpty()) {
+      return bytes >= storage.snapshotBytes();
+    }
+    Snapshot last = held.getLast();
+    return bytes >= store.wholeBytes(last)
+        || (bytes >= LOG_BYTES_PER_CHECKPOINT_BYTE * store.fileBytes(last)
+            && !isPeerCatchingUp.getAsBoolean());
+  }
+
+  /// Counts a tick, and repeats a request that failed a while ago.
+  public void tick() {
+    isUpkeepDue |= ++ticks % UPKEEP_TICKS == 0;
+    ticksSinceFailure = failed && !saving ? ticksSinceFailure + 1 : 0;
+    if (ticksSinceFailure >= RETRY_TICKS) {
+      failed = false;
+      wanted = true;
+    }
+  }
+
+  /// Requests a snapshot. It is taken at the end of a turn, if entries were applied since the last
+  /// one. Any thread may call this.
+  public void want() {
+    wanted = true;
+  }
+
+  /// Requests a checkpoint as soon as the formats allow one. Any thread may call this.
+  void wantCheckpoint() {
+    isCheckpointWanted = true;
+  }
+
+  /// Frees all disk space that the current state does not need: old values, the older snapshot, and
+  /// the log. Any thread may call this.
+  ///
+  /// @return fails with an [IOException] if the disk is too full for that
+  public CompletableFuture<Void> defragment() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    environment
+        .saving()
+        .execute(
+            () -> {
+              try {
+                var _ = storage.log().removeSpares();
+                values.completeFiles();
+                defragmentations.add(done);
+                values.wakeLoop();
+              } catch (NoRoomException e) {
+                done.completeExceptionally(e);
+              }
+            });
+    return done;
+  }
+
+  private void saveInBackground(@Nullable AppliedState now, Job job) {
+    if (now == null) {
+      ended(job, new IOException("the node is loading a snapshot"));
+    } else {
+      environment.saving().execute(() -> ended(job, trySave(now, job)));
+    }
+  }
+
+  private void ended(Job job, @Nullable IOException failure) {
+    failed = failure != null && (job.isRequested || failed);
+    saving = false;
+    for (CompletableFuture<Void> request : job.defragmented) {
+      var _ = failure == null ? request.complete(null) : request.completeExceptionally(failure);
+    }
+  }
+
+  /// @return the reason why there is no snapshot of this state now, or null
+  private @Nullable IOException trySave(AppliedState state, Job job) {
+    try {
+      boolean isWanted = job.defragments() || (isCheckpointWanted && allowsCheckpoint(state));
+      if (newest() < state.last().index() + (isWanted && state.last().index() > 0 ? 1 : 0)) {
+        save(state, job);
+      }
+      return null;
+    } catch (IOException | UnreadableValueException e) {
+      report.accept("cannot write the snapshot at " + state.last().index() + ": " + e.getMessage());
+      if (e instanceof NoRoomException && storage.log().removeSpares()) {
+        wanted = true;
+      }
+      return e instanceof IOException failure ? failure : new IOException(e.getMessage(), e);
+    }
+  }
+
+  private void save(AppliedState state, Job job) throws IOException {
+    values.write();
+    Set<Integer> needed = values.clean(state.state().machine(), job.round, job.defragments());
+    if (!needed.isEmpty() && allowsCheckpoint(state)) {
+      values.sync();
+      store.saveCheckpoint(state.last(), state.configuration(), state::writeCheckpoint);
+    } else {
+      var _ = store.save(state.last(), state.configuration(), state::write);
+    }
+    // A snapshot that was received meanwhile still needs its checkpoint.
+    if (allowsCheckpoint(state) && newest() == state.last().index()) {
+      isCheckpointWanted = false;
+    }
+    store.removeAllBut(job.defragments() ? 1 : 2);
+    environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
+    if (job.defragments()) {
+      environment.inbox().accept(new Input.CompactLog());
+    }
+    if (store.isIncomingOutdated()) {
+      environment.moving().execute(this::removeOutdatedIncoming);
+    }
+    needed.addAll(store.valueFiles());
+    values.files().keepOnly(needed, job.round);
+    removeUnusedValues();
+  }
+
+  private static boolean allowsCheckpoint(AppliedState state) {
+    return state.formats() >= FormatVersion.RELEASE_0_5;
+  }
+
+  private void removeUnusedValues() {
+    try {
+      values.files().removeUnused();
+    } catch (IOException e) {
+      report.accept("cannot remove old values: " + e.getMessage());
+    }
+  }
+
+  private void removeOutdatedIncoming() {
+    try {
+      store.removeOutdatedIncoming();
+    } catch (IOException e) {
+      // The next snapshot or the next start removes it.
+    }
+  }
+
+  private long newest() {
+    List<Snapshot> held = store.snapshots();
+    return held.isEmpty() ? 0 : held.getLast().last().index();
+  }
+
+  /// Stops the node, so that its next start replaces the state. Any thread may call this.
+  public void abandonState(StorageException reason) {
+    environment
+        .saving()
+        .execute(
+            () -> {
+              try {
+                store.setAsideCheckpoints();
+              } catch (IOException e) {
+                throw StorageException.failed(e);
+              }
+              throw reason;
+            });
+  }
+}

@@ -1,0 +1,126 @@
+package io.raftctl.node.values;
+
+import io.raftctl.statemachine.UnreadableValueException;
+import io.raftctl.storage.values.CorruptValueException;
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.storage.values.ValuePlace;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.KeyValue;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/// The values that this node could not read, until they are repaired or no longer needed. Any
+/// thread may call.
+public final class CorruptValues {
+  private final ValueFiles files;
+  private final ValueStore.Environment environment;
+  private final NavigableSet<ValuePlace> places = new ConcurrentSkipListSet<>();
+  private final AtomicLong changes = new AtomicLong();
+  private final AtomicLong repaired = new AtomicLong();
+
+  CorruptValues(ValueFiles files, ValueStore.Environment environment) {
+    this.files = files;
+    this.environment = environment;
+  }
+
+  /// Handles a failed read, and returns the exception for the reader.
+  UnreadableValueException failed(ValuePlace place, IOException cause) {
+    if (!files.has(place.file())) {
+      return new UnreadableValueException("a value was compacted while it was being read");
+    }
+    if (cause instanceof CorruptValueException corrupt) {
+      found(corrupt);
+      return new UnreadableValueException("a value is corrupt on the disk of this node");
+    }
+    return new UnreadableValueException(String.valueOf(cause.getMessage()));
+  }
+
+  /// Requests the repair of a value. Only the first of several corrupt values is logged.
+  public void found(CorruptValueException corrupt) {
+    boolean isFirst = places.isEmpty();
+    if (places.add(corrupt.place())) {
+      if (isFirst) {
+        environment.log().warn(corrupt.getMessage());
+      }
+      environment.foundCorrupt().run();
+    }
+  }
+
+  public int count() {
+    return places.size();
+  }
+
+  /// The number of values that were repaired since the start.
+  public long repaired() {
+    return repaired.get();
+  }
+
+  /// See [Values#repairs].
+  long changes() {
+    return changes.get();
+  }
+
+  /// The pairs with corrupt values in the newest state. Other corrupt values are forgotten. It
+  /// takes time for each key.
+  public List<KeyValue> in(Supplier<KeySpace> newest) {
+    NavigableSet<ValuePlace> unneeded = new TreeSet<>(places);
+    List<KeyValue> found = new ArrayList<>();
+    newest
+        .get()
+        .forEachLargePair(
+            pair -> {
+              if (pair.largeValue() instanceof DiskValue value
+                  && value.isWritten()
+                  && unneeded.remove(value.place())) {
+                found.add(pair);
+              }
+            });
+    unneeded.forEach(this::forget);
+    return found;
+  }
+
+  /// Reads the value of a pair again, because an error may have been temporary.
+  ///
+  /// @return whether it is intact
+  public boolean recheck(KeyValue pair) {
+    ValuePlace place = placeOf(pair);
+    try {
+      var _ = files.reader().open(place);
+    } catch (IOException e) {
+      return false;
+    }
+    forget(place);
+    return true;
+  }
+
+  /// Overwrites the corrupt value of a pair with the copy of a peer. It waits for the disk.
+  ///
+  /// @return false if the copy is another value
+  public boolean repair(KeyValue pair, byte[] copy) throws IOException {
+    ValuePlace place = placeOf(pair);
+    if (!place.matches(copy)) {
+      return false;
+    }
+    files.repair(place, copy);
+    repaired.incrementAndGet();
+    forget(place);
+    return true;
+  }
+
+  private static ValuePlace placeOf(KeyValue pair) {
+    return ((DiskValue) Objects.requireNonNull(pair.largeValue())).place();
+  }
+
+  private void forget(ValuePlace place) {
+    places.remove(place);
+    changes.incrementAndGet();
+    environment.wake().run();
+  }
+}

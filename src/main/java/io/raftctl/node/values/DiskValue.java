@@ -1,0 +1,94 @@
+package io.raftctl.node.values;
+
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.storage.values.ValuePlace;
+import io.raftctl.storage.values.ValueReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/// A large value: first in the heap, then in a value file, and later perhaps in another one. All
+/// versions of the store share this object, so a move changes none of them.
+final class DiskValue implements LargeValue {
+  private final ValueStore store;
+  private final int length;
+
+  /// The content until it is written; null afterwards. The two fields below are set before that.
+  private volatile byte @Nullable [] unwritten;
+
+  /// The number of the file in the upper half, and the offset in the lower one.
+  private volatile long position;
+
+  private int checksum;
+
+  DiskValue(ValueStore store, byte[] content) {
+    this.store = store;
+    this.length = content.length;
+    this.unwritten = content;
+  }
+
+  DiskValue(ValueStore store, ValuePlace place) {
+    this.store = store;
+    this.length = place.length();
+    moveTo(place);
+  }
+
+  @Override
+  public int length() {
+    return length;
+  }
+
+  boolean isWritten() {
+    return unwritten == null;
+  }
+
+  /// The number of its file; 0 until it is written.
+  int file() {
+    return (int) (position >>> Integer.SIZE);
+  }
+
+  ValuePlace place() {
+    assert isWritten() : "only a written value has a place";
+    long now = position;
+    return new ValuePlace((int) (now >>> Integer.SIZE), (int) now, length, checksum);
+  }
+
+  /// Called once the value can be read at this place.
+  void moveTo(ValuePlace place) {
+    checksum = place.checksum();
+    position = (long) place.file() << Integer.SIZE | place.offset();
+    unwritten = null;
+  }
+
+  @Override
+  public byte[] read() {
+    byte[] content = unwritten;
+    return content != null ? content : fromFile(ValueReader::read);
+  }
+
+  @Override
+  public InputStream open() {
+    byte[] content = unwritten;
+    return content != null ? new ByteArrayInputStream(content) : fromFile(ValueReader::open);
+  }
+
+  @FunctionalInterface
+  private interface Read<T> {
+    T from(ValueReader reader, ValuePlace place) throws IOException;
+  }
+
+  private <T> T fromFile(Read<T> read) {
+    while (true) {
+      ValuePlace place = place();
+      try {
+        return read.from(store.files().reader(), place);
+      } catch (IOException e) {
+        // The value may have moved during the read, and its old file may be gone.
+        if (place.equals(place())) {
+          throw store.corrupt().failed(place, e);
+        }
+      }
+    }
+  }
+}

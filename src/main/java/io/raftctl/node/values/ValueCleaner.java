@@ -1,0 +1,129 @@
+package io.raftctl.node.values;
+
+import io.raftctl.statemachine.UnreadableValueException;
+import io.raftctl.storage.NoRoomException;
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.storage.values.ValueWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Frees the space of old values: it copies the remaining values of sparse files to other files, so
+/// that the sparse ones can be removed. For one thread.
+///
+/// It takes the emptiest files first, and stops as soon as the files are at most twice as large as
+/// their values. So it copies less than it frees, and usually much less.
+final class ValueCleaner {
+  /// Each start of the node leaves a short file. Files below this part of the usual size are
+  /// merged, once there are [#SHORT_FILES_MAX] of them.
+  private static final int SHORT_FILE_DIVISOR = 8;
+
+  private static final int SHORT_FILES_MAX = 8;
+
+  private final ValueFiles files;
+  private final ValueOptions options;
+
+  /// Values that have survived a cleaning change seldom, so they get files of their own.
+  private final ValueWriter writer;
+
+  private record Usage(int file, long bytes, long liveBytes) {
+    long unusedBytes() {
+      return Math.max(0, bytes - liveBytes);
+    }
+  }
+
+  ValueCleaner(ValueFiles files, ValueOptions options) {
+    this.files = files;
+    this.options = options;
+    this.writer = new ValueWriter(files, options.fileBytes(), files::release);
+  }
+
+  ValueWriter writer() {
+    return writer;
+  }
+
+  /// See [ValueStore#clean]. A corrupt value stays in its place, and so do all values once the disk
+  /// is full.
+  SortedSet<Integer> clean(List<DiskValue> live, long round, boolean isThorough) {
+    SortedMap<Integer, Long> liveBytes = liveBytes(live);
+    List<Usage> candidates = new ArrayList<>();
+    files
+        .releasedBefore(round)
+        .forEach(
+            (file, bytes) -> {
+              Long used = liveBytes.get(file);
+              if (used != null) {
+                candidates.add(new Usage(file, bytes, used));
+              }
+            });
+    SortedSet<Integer> emptied = isThorough ? withUnusedBytes(candidates) : sparse(candidates);
+    emptied.addAll(toMerge(candidates));
+    if (emptied.isEmpty()) {
+      return new TreeSet<>(liveBytes.keySet());
+    }
+    move(live.stream().filter(value -> emptied.contains(value.file())).toList());
+    return new TreeSet<>(liveBytes(live).keySet());
+  }
+
+  private static SortedMap<Integer, Long> liveBytes(List<DiskValue> live) {
+    SortedMap<Integer, Long> bytes = new TreeMap<>();
+    live.forEach(value -> bytes.merge(value.file(), (long) value.length(), Long::sum));
+    return bytes;
+  }
+
+  private static SortedSet<Integer> withUnusedBytes(List<Usage> candidates) {
+    return numbers(candidates.stream().filter(usage -> usage.unusedBytes() > 0));
+  }
+
+  private static SortedSet<Integer> sparse(List<Usage> candidates) {
+    long excess = candidates.stream().mapToLong(it -> it.unusedBytes() - it.liveBytes).sum();
+    candidates.sort(Comparator.comparingDouble(it -> (double) it.liveBytes / (it.bytes + 1)));
+    SortedSet<Integer> chosen = new TreeSet<>();
+    for (Iterator<Usage> next = candidates.iterator(); excess > 0; ) {
+      Usage emptiest = next.next();
+      chosen.add(emptiest.file);
+      excess -= emptiest.unusedBytes();
+    }
+    return chosen;
+  }
+
+  private SortedSet<Integer> toMerge(List<Usage> candidates) {
+    long bytesMin = options.fileBytes() / SHORT_FILE_DIVISOR;
+    SortedSet<Integer> found = numbers(candidates.stream().filter(it -> it.bytes < bytesMin));
+    return found.size() < SHORT_FILES_MAX ? new TreeSet<>() : found;
+  }
+
+  private static SortedSet<Integer> numbers(Stream<Usage> usages) {
+    return usages.map(Usage::file).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private void move(List<DiskValue> values) {
+    ValueBatch batch = new ValueBatch(writer, options);
+    // In the order of the files, so that the operating system reads ahead.
+    List<DiskValue> sorted =
+        values.stream().distinct().sorted(Comparator.comparing(DiskValue::place)).toList();
+    try {
+      for (DiskValue value : sorted) {
+        addIfIntact(value, batch);
+      }
+      batch.write();
+    } catch (NoRoomException e) {
+      // The next snapshot tries again.
+    }
+  }
+
+  private static void addIfIntact(DiskValue value, ValueBatch batch) throws NoRoomException {
+    try {
+      batch.add(value, value.read());
+    } catch (UnreadableValueException e) {
+      // The failed read has requested its repair.
+    }
+  }
+}

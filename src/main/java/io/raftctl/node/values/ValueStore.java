@@ -1,0 +1,255 @@
+package io.raftctl.node.values;
+
+import io.raftctl.api.NodeLog;
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StateOutput;
+import io.raftctl.statemachine.Values;
+import io.raftctl.storage.NoRoomException;
+import io.raftctl.storage.snapshot.CheckpointOutput;
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.storage.values.ValueWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Moves the large values of the store from the heap to value files, on a thread of its own.
+///
+/// The Raft log keeps a value durable until the next checkpoint, so no client waits for these
+/// writes. If the disk is full, the values stay in the heap, and the node takes no commands until
+/// they are written. Any other error of the disk stops the node.
+///
+/// The loop's thread calls [#tick] and [#keep]; any thread may call the other methods.
+public final class ValueStore implements Values, AutoCloseable {
+  /// The interfaces to the threads of the node.
+  ///
+  /// @param writing runs the writes of values, one after another
+  /// @param reading runs reads, which may overlap
+  /// @param wake causes a turn of the loop
+  /// @param foundCorrupt called on any thread when a value is corrupt; it must not block
+  public record Environment(
+      Executor writing, Executor reading, Runnable wake, Runnable foundCorrupt, NodeLog log) {}
+
+  /// While the disk is full, so many times more values may stay in the heap. The node then still
+  /// applies the entries that it has accepted before, so that reads continue.
+  private static final int FULL_DISK_FACTOR = 4;
+
+  /// 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
+  private static final int RETRY_TICKS = 50;
+
+  private final ValueFiles files;
+  private final ValueOptions options;
+  private final Environment environment;
+  private final CorruptValues corrupt;
+  private final ValueScrubber scrubber;
+  private final ValueCleaner cleaner;
+  private final ValueWriter writer;
+
+  /// Locked while values are written.
+  private final ValueBatch batch;
+
+  /// The values that are only in the heap, the oldest first.
+  private final Queue<DiskValue> unwritten = new ConcurrentLinkedQueue<>();
+
+  private final AtomicLong unwrittenBytes = new AtomicLong();
+  private final AtomicBoolean isWritePlanned = new AtomicBoolean();
+  private volatile boolean isUsed;
+  private volatile boolean isDiskFull;
+  private int ticks;
+
+  public ValueStore(ValueFiles files, ValueOptions options, Environment environment) {
+    this.files = files;
+    this.options = options;
+    this.environment = environment;
+    this.corrupt = new CorruptValues(files, environment);
+    this.scrubber = new ValueScrubber(environment.reading);
+    this.cleaner = new ValueCleaner(files, options);
+    this.writer = new ValueWriter(files, options.fileBytes(), files::release);
+    this.batch = new ValueBatch(writer, options);
+  }
+
+  public ValueFiles files() {
+    return files;
+  }
+
+  public ValueOptions options() {
+    return options;
+  }
+
+  public CorruptValues corrupt() {
+    return corrupt;
+  }
+
+  @Override
+  public @Nullable LargeValue wrap(byte[] value) {
+    return value.length > options.smallBytesMax() ? new DiskValue(this, value) : null;
+  }
+
+  @Override
+  public void keep(List<LargeValue> added) {
+    if (added.isEmpty()) {
+      return;
+    }
+    long bytes = 0;
+    for (LargeValue value : added) {
+      unwritten.add((DiskValue) value);
+      bytes += value.length();
+    }
+    isUsed = true;
+    if (unwrittenBytes.addAndGet(bytes) >= options.batchBytes() && !isDiskFull) {
+      planWrite();
+    }
+  }
+
+  @Override
+  public boolean isUsed() {
+    return isUsed;
+  }
+
+  @Override
+  public boolean isBacklogged() {
+    return unwrittenBytes.get() > options.unwrittenBytesMax() * (isDiskFull ? FULL_DISK_FACTOR : 1);
+  }
+
+  /// Whether the last write has found the disk full.
+  public boolean isDiskFull() {
+    return isDiskFull;
+  }
+
+  @Override
+  public long repairs() {
+    return corrupt.changes();
+  }
+
+  @Override
+  public void execute(Runnable read) {
+    environment.reading.execute(read);
+  }
+
+  @Override
+  public void wakeLoop() {
+    environment.wake.run();
+  }
+
+  /// Counts a tick, and writes the values that are too few for a batch.
+  public void tick() {
+    ticks++;
+    if (!unwritten.isEmpty() && (!isDiskFull || ticks % RETRY_TICKS == 0)) {
+      planWrite();
+    }
+    scrubber.tick();
+  }
+
+  private void planWrite() {
+    if (isWritePlanned.compareAndSet(false, true)) {
+      environment.writing.execute(this::writePlanned);
+    }
+  }
+
+  private void writePlanned() {
+    isWritePlanned.set(false);
+    try {
+      write();
+    } catch (NoRoomException e) {
+      wakeLoop(); // It has to refuse commands from now on.
+    }
+  }
+
+  /// Writes all values that were kept before this call. It waits for the disk.
+  public void write() throws NoRoomException {
+    synchronized (batch) {
+      try {
+        for (int left = unwritten.size(); left > 0; ) {
+          left -= writeBatch();
+        }
+        isDiskFull = false;
+      } catch (NoRoomException e) {
+        isDiskFull = true;
+        throw e;
+      }
+    }
+  }
+
+  /// @return the number of values that were written
+  private int writeBatch() throws NoRoomException {
+    int count = 0;
+    long bytes = 0;
+    for (DiskValue value : unwritten) {
+      if (batch.isTooFullFor(value)) {
+        break;
+      }
+      batch.add(value, value.read());
+      count++;
+      bytes += value.length();
+    }
+    batch.write();
+    for (int removed = 0; removed < count; removed++) {
+      unwritten.remove();
+    }
+    if (unwrittenBytes.getAndAdd(-bytes) > options.unwrittenBytesMax()) {
+      wakeLoop();
+    }
+    return count;
+  }
+
+  /// Moves the values of a state out of sparse files. It waits for the disk, and only the thread
+  /// that saves snapshots calls it.
+  ///
+  /// @param round the round in which the state was taken ([ValueFiles#beginRound])
+  /// @param isThorough whether a file counts as sparse if it has any unused byte
+  /// @return the files that have values of the state afterwards
+  public SortedSet<Integer> clean(StateMachine.State state, long round, boolean isThorough) {
+    List<DiskValue> live = new ArrayList<>();
+    if (isUsed) {
+      state.forEachLargeValue(value -> live.add((DiskValue) value));
+    }
+    return cleaner.clean(live, round, isThorough);
+  }
+
+  /// Returns once all written values survive a crash.
+  public void sync() {
+    writer.sync();
+    cleaner.writer().sync();
+  }
+
+  /// Begins new files, so that the current ones can be cleaned. It waits for the disk.
+  public void completeFiles() throws NoRoomException {
+    write();
+    writer.completeFile();
+    cleaner.writer().completeFile();
+  }
+
+  /// A stream that writes references in place of values. All of them must be written.
+  public static StateOutput referring(CheckpointOutput target) {
+    return new StateOutput(target) {
+      @Override
+      public void writeLarge(LargeValue value) throws IOException {
+        target.refer(((DiskValue) value).place());
+      }
+    };
+  }
+
+  /// Called for each large value of a snapshot that is being loaded.
+  ///
+  /// @param isUnread whether it was in its file before the start
+  void loaded(DiskValue value, boolean isUnread) {
+    isUsed = true;
+    if (isUnread) {
+      scrubber.add(value);
+    }
+  }
+
+  /// Closes the files that are being written. The threads that write must have ended.
+  @Override
+  public void close() {
+    writer.close();
+    cleaner.writer().close();
+  }
+}

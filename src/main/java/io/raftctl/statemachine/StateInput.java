@@ -1,0 +1,16 @@
+package io.raftctl.statemachine;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/// A stream from which a [StateMachine.State] is read without its large values entering the heap.
+public abstract class StateInput extends DataInputStream {
+  protected StateInput(InputStream source) {
+    super(source);
+  }
+
+  /// Reads the next value if it is large. Otherwise it reads nothing, and returns null.
+  public abstract @Nullable LargeValue readLarge(int length) throws IOException;
+}

@@ -1,0 +1,93 @@
+package io.raftctl.storage.snapshot;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/// The layout of a checkpoint on the disk, and of the snapshot that it stands for. It is immutable.
+///
+/// @param header the header of that snapshot, encoded
+/// @param chunks all chunks but the trailer
+/// @param valueFiles the files to which it refers
+/// @param fileBytes the size of the checkpoint
+/// @param snapshotBytes the size of the snapshot
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Checkpoint(
+    byte[] header,
+    List<Chunk> chunks,
+    SortedSet<Integer> valueFiles,
+    long fileBytes,
+    long snapshotBytes) {
+  /// @param length the length of its data in the checkpoint
+  record Chunk(int section, long filePosition, int length, long snapshotPosition) {}
+
+  /// Reads a checkpoint to its end, without its values.
+  ///
+  /// @throws SnapshotDamagedException if it is not intact
+  static Checkpoint scan(SnapshotReader reader) throws IOException {
+    byte[] header = SnapshotFormat.encode(reader.header(), SnapshotFormat.VERSION);
+    Scan scan = new Scan(reader.name(), header.length);
+    long fileBytes = reader.chunks(scan::take).bytes();
+    return new Checkpoint(
+        header, scan.chunks, scan.valueFiles, fileBytes, scan.position + SnapshotFormat.TRAILER);
+  }
+
+  /// The position of the trailer in the snapshot.
+  long trailerPosition() {
+    return snapshotBytes - SnapshotFormat.TRAILER;
+  }
+
+  /// The chunk with a byte of the snapshot that lies between the header and the trailer.
+  Chunk chunkAt(long snapshotPosition) {
+    Chunk wanted = new Chunk(0, 0, 0, snapshotPosition);
+    int found =
+        Collections.binarySearch(chunks, wanted, Comparator.comparingLong(Chunk::snapshotPosition));
+    return chunks.get(found >= 0 ? found : -found - 2);
+  }
+
+  private static final class Scan implements CheckpointFormat.Records {
+    private final String name;
+    private final List<Chunk> chunks = new ArrayList<>();
+    private final SortedSet<Integer> valueFiles = new TreeSet<>();
+
+    /// The position in the snapshot.
+    private long position;
+
+    Scan(String name, long position) {
+      this.name = name;
+      this.position = position;
+    }
+
+    void take(int section, long filePosition, ByteBuffer data) throws IOException {
+      chunks.add(new Chunk(section, filePosition, data.remaining(), position));
+      position += SnapshotFormat.CHUNK_HEAD;
+      long start = position;
+      try {
+        if (section == SnapshotFormat.STATE) {
+          CheckpointFormat.read(data, this);
+        } else {
+          literal(data);
+        }
+        CheckpointFormat.require(position - start <= SnapshotFormat.CHUNK_BYTES_MAX);
+      } catch (IOException e) {
+        throw new SnapshotDamagedException(name, filePosition, String.valueOf(e.getMessage()));
+      }
+    }
+
+    @Override
+    public void literal(ByteBuffer bytes) {
+      position += bytes.remaining();
+    }
+
+    @Override
+    public void reference(CheckpointFormat.Reference reference) {
+      position += reference.count();
+      valueFiles.add(reference.place().file());
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.raftctl.storage.snapshot;
+
+import io.raftctl.storage.values.ValuePlace;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/// The format of a checkpoint: a snapshot that refers to value files instead of containing the
+/// large values. It exists only in a data directory. Peers and backups get the snapshot that it
+/// stands for ([ExpandedCheckpoint]).
+///
+/// It is the format of [SnapshotFormat] with the version 2. Only the chunks of the section with the
+/// state differ. Each of them stands for one chunk of the snapshot, and consists of records:
+///
+/// ```
+/// literal     length (4), above 0    that many bytes of the snapshot
+/// reference   0 (4)  file (4)  offset (4)  length (4)  CRC32C (4)  from (4)  count (4)
+/// ```
+///
+/// A reference stands for `count` bytes of a value, beginning with its byte `from`. A value that
+/// lies in several chunks of the snapshot has a reference in each of them. So any part of the
+/// snapshot can be produced without the parts before it.
+public final class CheckpointFormat {
+  static final int VERSION = 2;
+
+  /// A chunk is longer than the one that it stands for only if the values are very short.
+  static final int CHUNK_BYTES_MAX = 4 * SnapshotFormat.CHUNK_BYTES_MAX;
+
+  /// The first field of a reference.
+  static final int REFERENCE = 0;
+
+  /// The length of a reference after its first field.
+  static final int REFERENCE_BYTES = 6 * Integer.BYTES;
+
+  private CheckpointFormat() {}
+
+  /// A part of a value.
+  record Reference(ValuePlace place, int from, int count) {
+    void write(ByteBuffer target) {
+      target.putInt(REFERENCE).putInt(place.file()).putInt(place.offset());
+      target.putInt(place.length()).putInt(place.checksum()).putInt(from).putInt(count);
+    }
+
+    /// Reads a reference after its first field.
+    static Reference read(ByteBuffer source) throws IOException {
+      require(source.remaining() >= REFERENCE_BYTES);
+      ValuePlace place =
+          new ValuePlace(source.getInt(), source.getInt(), source.getInt(), source.getInt());
+      int from = source.getInt();
+      int count = source.getInt();
+      require(place.file() > 0 && place.offset() >= 0 && from >= 0 && count > 0);
+      require((long) from + count <= place.length());
+      return new Reference(place, from, count);
+    }
+  }
+
+  /// Receives the records of a chunk.
+  interface Records {
+    void literal(ByteBuffer bytes) throws IOException;
+
+    void reference(Reference reference) throws IOException;
+  }
+
+  static void read(ByteBuffer chunk, Records records) throws IOException {
+    while (chunk.hasRemaining()) {
+      require(chunk.remaining() >= Integer.BYTES);
+      int length = chunk.getInt();
+      if (length == REFERENCE) {
+        records.reference(Reference.read(chunk));
+      } else {
+        require(length > 0 && length <= chunk.remaining());
+        records.literal(chunk.slice(chunk.position(), length));
+        chunk.position(chunk.position() + length);
+      }
+    }
+  }
+
+  static void require(boolean isSound) throws IOException {
+    if (!isSound) {
+      throw new IOException("a record of the checkpoint has impossible values");
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.raftctl.storage.snapshot;
+
+import io.raftctl.storage.values.ValuePlace;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the state from a checkpoint ([CheckpointFormat]), without the values to which it refers.
+public final class CheckpointInput extends InputStream {
+  private final InputStream section;
+  private final ByteBuffer fields = ByteBuffer.allocate(CheckpointFormat.REFERENCE_BYTES);
+
+  /// The unread bytes of the current literal.
+  private int left;
+
+  /// The current record, if it is a reference.
+  private CheckpointFormat.@Nullable Reference reference;
+
+  public CheckpointInput(InputStream section) {
+    this.section = section;
+  }
+
+  /// Skips the next value and returns its place; null if the bytes of the value follow instead.
+  public @Nullable ValuePlace nextPlace() throws IOException {
+    if (!advance() || reference == null) {
+      return null;
+    }
+    ValuePlace place = reference.place();
+    for (int done = 0; done < place.length(); reference = null) {
+      if (!advance() || reference == null || !reference.place().equals(place)) {
+        throw new IOException("the reference to a value is incomplete");
+      }
+      done += reference.count();
+    }
+    return place;
+  }
+
+  @Override
+  public int read() throws IOException {
+    if (!hasLiteral()) {
+      return -1;
+    }
+    left--;
+    return section.read();
+  }
+
+  @Override
+  public int read(byte[] target, int from, int length) throws IOException {
+    if (length == 0) {
+      return 0;
+    }
+    int count = hasLiteral() ? section.read(target, from, Math.min(length, left)) : -1;
+    left -= Math.max(0, count);
+    return count;
+  }
+
+  private boolean hasLiteral() throws IOException {
+    boolean hasRecord = advance();
+    CheckpointFormat.require(reference == null);
+    return hasRecord;
+  }
+
+  /// Begins the next record if the current one is used up. Returns false at the end.
+  private boolean advance() throws IOException {
+    if (left > 0 || reference != null) {
+      return true;
+    }
+    if (section.readNBytes(fields.array(), 0, Integer.BYTES) < Integer.BYTES) {
+      return false;
+    }
+    left = fields.clear().getInt(0);
+    CheckpointFormat.require(left >= 0);
+    if (left == CheckpointFormat.REFERENCE) {
+      fields.limit(section.readNBytes(fields.array(), 0, fields.capacity()));
+      reference = CheckpointFormat.Reference.read(fields);
+    }
+    return true;
+  }
+}

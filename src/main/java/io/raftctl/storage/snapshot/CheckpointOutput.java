@@ -1,0 +1,96 @@
+package io.raftctl.storage.snapshot;
+
+import io.raftctl.storage.values.ValuePlace;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+
+/// The section of a checkpoint with the state ([CheckpointFormat]). It ends when it is closed.
+public final class CheckpointOutput extends OutputStream {
+  private static final int NO_LITERAL = -1;
+
+  private final SnapshotWriter writer;
+  private ByteBuffer records = ByteBuffer.allocate(4 << 10);
+
+  /// The position of the length of the literal that takes the next bytes.
+  private int literalAt = NO_LITERAL;
+
+  /// The bytes of the snapshot for which `records` stands.
+  private int represented;
+
+  public CheckpointOutput(SnapshotWriter writer) {
+    this.writer = writer;
+  }
+
+  @Override
+  public void write(int one) throws IOException {
+    var _ = literal(1);
+    records.put((byte) one);
+  }
+
+  @Override
+  public void write(byte[] bytes, int from, int length) throws IOException {
+    for (int done = 0; done < length; ) {
+      int count = literal(length - done);
+      records.put(bytes, from + done, count);
+      done += count;
+    }
+  }
+
+  /// Stands for the bytes of a value.
+  public void refer(ValuePlace place) throws IOException {
+    for (int done = 0; done < place.length(); ) {
+      int count = take(place.length() - done);
+      endLiteral();
+      reserve(Integer.BYTES + CheckpointFormat.REFERENCE_BYTES);
+      new CheckpointFormat.Reference(place, done, count).write(records);
+      done += count;
+    }
+  }
+
+  /// Makes room in a literal, and returns the number of bytes that must be added to it.
+  private int literal(int wanted) throws IOException {
+    int count = take(wanted);
+    reserve(Integer.BYTES + count);
+    if (literalAt == NO_LITERAL) {
+      literalAt = records.position();
+      records.putInt(0);
+    }
+    return count;
+  }
+
+  /// Counts as many of the bytes as fit into one chunk of the snapshot, and returns their number.
+  private int take(int wanted) throws IOException {
+    if (represented == SnapshotFormat.CHUNK_BYTES_MAX) {
+      endChunk();
+    }
+    int count = Math.min(wanted, SnapshotFormat.CHUNK_BYTES_MAX - represented);
+    represented += count;
+    return count;
+  }
+
+  private void reserve(int bytes) {
+    if (records.remaining() < bytes) {
+      records = ByteBuffer.allocate(2 * records.position() + bytes).put(records.flip());
+    }
+  }
+
+  private void endLiteral() {
+    if (literalAt != NO_LITERAL) {
+      records.putInt(literalAt, records.position() - literalAt - Integer.BYTES);
+      literalAt = NO_LITERAL;
+    }
+  }
+
+  private void endChunk() throws IOException {
+    endLiteral();
+    writer.writeChunk(SnapshotFormat.STATE, records.flip());
+    records.clear();
+    represented = 0;
+  }
+
+  @Override
+  public void close() throws IOException {
+    endChunk();
+  }
+}

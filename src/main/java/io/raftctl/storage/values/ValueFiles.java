@@ -1,0 +1,235 @@
+package io.raftctl.storage.values;
+
+import io.raftctl.storage.BlockWriter;
+import io.raftctl.storage.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The value files of a data directory, `values-00000001` and so on. Any thread may call.
+///
+/// The Raft log keeps a new value durable until a checkpoint refers to it. The value's file is
+/// synced before that checkpoint is written. So a crash can destroy only bytes to which no
+/// checkpoint refers, and the next start writes these values again while it applies the log.
+///
+/// Time is counted in **rounds**: a new one begins whenever the node takes its state for a
+/// snapshot. A file is removed when all of these conditions hold:
+/// - It was [released][#release] before the current round, so the later states have no value in it
+///   that the state of this round lacks.
+/// - Neither the state of this round nor a checkpoint on the disk has a value in it.
+/// - No reader of an earlier state has [pinned][#pin] the files.
+public final class ValueFiles implements AutoCloseable {
+  private static final Pattern NAME = Pattern.compile("values-([0-9]{8,9})");
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final Disk disk;
+  private final ValueReader reader;
+
+  /// Held while a file is repaired or removed.
+  private final Object changing = new Object();
+
+  // The fields below are guarded by this object, which is never held during input or output.
+  private final NavigableMap<Integer, Usage> files = new TreeMap<>();
+
+  /// The number of pins by their round.
+  private final NavigableMap<Long, Integer> pins = new TreeMap<>();
+
+  private int lastNumber;
+  private long round;
+
+  private static final class Usage {
+    long bytes;
+    long releasedRound = NEVER;
+
+    /// The first round whose state and checkpoints did not need the file.
+    long unusedRound = NEVER;
+  }
+
+  /// Keeps the files of the current state, and of later ones, until it is closed.
+  public interface Pin extends AutoCloseable {
+    /// Repeating it is safe.
+    @Override
+    void close();
+  }
+
+  public ValueFiles(Disk disk) {
+    this.disk = disk;
+    this.reader = new ValueReader(disk);
+  }
+
+  public static String name(int number) {
+    return "values-%08d".formatted(number);
+  }
+
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /// Finds the files of earlier processes. They get no more values.
+  ///
+  /// @param expected the files to which checkpoints refer. A missing one counts as empty
+  public void find(Collection<Integer> expected) throws IOException {
+    for (int number : expected) {
+      grown(number, 0);
+      release(number);
+    }
+    for (String name : disk.list()) {
+      Matcher parts = NAME.matcher(name);
+      if (parts.matches()) {
+        int number = Integer.parseInt(parts.group(1));
+        try (Disk.File file = disk.open(name)) {
+          grown(number, file.size());
+        }
+        release(number);
+      }
+    }
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  public ValueReader reader() {
+    return reader;
+  }
+
+  synchronized int nextNumber() {
+    return ++lastNumber;
+  }
+
+  synchronized void grown(int number, long bytes) {
+    Usage usage = files.computeIfAbsent(number, _ -> new Usage());
+    usage.bytes = Math.max(usage.bytes, bytes);
+    lastNumber = Math.max(lastNumber, number);
+  }
+
+  /// States that a file gets no more values, and that none of its values will enter the state
+  /// later.
+  public synchronized void release(int number) {
+    Usage usage = files.get(number);
+    if (usage != null) {
+      usage.releasedRound = round;
+    }
+  }
+
+  /// Called just before the node takes its state for a snapshot.
+  ///
+  /// @return the new round
+  public synchronized long beginRound() {
+    return ++round;
+  }
+
+  /// The sizes of the files that were released before a round, by their numbers.
+  public synchronized SortedMap<Integer, Long> releasedBefore(long round) {
+    SortedMap<Integer, Long> sizes = new TreeMap<>();
+    files.forEach(
+        (number, usage) -> {
+          if (usage.releasedRound < round) {
+            sizes.put(number, usage.bytes);
+          }
+        });
+    return sizes;
+  }
+
+  /// False once the file has been removed, because it had only old values.
+  public synchronized boolean has(int number) {
+    return files.containsKey(number);
+  }
+
+  /// The size of all files.
+  public synchronized long bytes() {
+    return files.values().stream().mapToLong(usage -> usage.bytes).sum();
+  }
+
+  public synchronized Pin pin() {
+    long pinned = round;
+    pins.merge(pinned, 1, Integer::sum);
+    AtomicBoolean isClosed = new AtomicBoolean();
+    return () -> {
+      if (isClosed.compareAndSet(false, true)) {
+        unpin(pinned);
+      }
+    };
+  }
+
+  private synchronized void unpin(long pinned) {
+    pins.computeIfPresent(pinned, (_, count) -> count == 1 ? null : count - 1);
+  }
+
+  /// Marks the files for [#removeUnused].
+  ///
+  /// @param needed the files with values of the state of this round, or of any checkpoint
+  public synchronized void keepOnly(Set<Integer> needed, long round) {
+    files.forEach(
+        (number, usage) -> {
+          if (usage.releasedRound < round && !needed.contains(number)) {
+            usage.unusedRound = Math.min(usage.unusedRound, round);
+          }
+        });
+  }
+
+  /// The files that [#removeUnused] would remove now.
+  public synchronized List<Integer> unused() {
+    long oldestReader = pins.isEmpty() ? round : pins.firstKey();
+    return files.entrySet().stream()
+        .filter(file -> file.getValue().unusedRound <= oldestReader)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  public void removeUnused() throws IOException {
+    remove(unused());
+  }
+
+  /// Removes files that no state and no checkpoint refers to. A crash may bring them back.
+  public void remove(List<Integer> numbers) throws IOException {
+    if (numbers.isEmpty()) {
+      return;
+    }
+    synchronized (changing) {
+      List<String> existing = disk.list();
+      for (int number : numbers) {
+        synchronized (this) {
+          files.remove(number);
+        }
+        if (existing.contains(name(number))) {
+          disk.remove(name(number));
+        }
+        reader.forget(number);
+      }
+    }
+  }
+
+  /// Writes a corrupt value again, in the place to which the checkpoints refer. A missing file is
+  /// created.
+  public void repair(ValuePlace place, byte[] value) throws IOException {
+    assert place.matches(value) : "only the lost value belongs at " + place;
+    String name = name(place.file());
+    synchronized (changing) {
+      if (!has(place.file())) {
+        return;
+      }
+      try (Disk.File file = disk.list().contains(name) ? disk.open(name) : disk.create(name)) {
+        BlockWriter.overwrite(file, ByteBuffer.wrap(value), place.offset());
+        file.sync();
+        grown(place.file(), file.size());
+      }
+      disk.syncDirectory();
+      reader.forget(place.file()); // It may have an older file of this name open.
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    reader.close();
+  }
+}

@@ -1,0 +1,35 @@
+package io.raftctl.storage.values;
+
+import java.util.Comparator;
+import java.util.zip.CRC32C;
+
+/// The position of a value in a value file.
+///
+/// @param file the number of the file, from 1
+/// @param checksum CRC32C of the value
+public record ValuePlace(int file, int offset, int length, int checksum)
+    implements Comparable<ValuePlace> {
+  private static final Comparator<ValuePlace> ORDER =
+      Comparator.comparingInt(ValuePlace::file).thenComparingInt(ValuePlace::offset);
+
+  public static int checksumOf(byte[] value) {
+    CRC32C crc = new CRC32C();
+    crc.update(value);
+    return (int) crc.getValue();
+  }
+
+  /// Whether these bytes are the value that belongs here.
+  public boolean matches(byte[] value) {
+    return value.length == length && checksumOf(value) == checksum;
+  }
+
+  @Override
+  public int compareTo(ValuePlace other) {
+    return ORDER.compare(this, other);
+  }
+
+  @Override
+  public String toString() {
+    return ValueFiles.name(file) + ", byte " + offset;
+  }
+}

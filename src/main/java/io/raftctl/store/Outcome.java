@@ -1,0 +1,100 @@
+package io.raftctl.store;
+
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.Values;
+import io.raftctl.store.StoreCommand.Incr;
+import io.raftctl.store.StoreCommand.Keys;
+import io.raftctl.store.StoreCommand.NotUnderstood;
+import io.raftctl.store.StoreCommand.Operation;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.StoreException;
+import java.io.IOException;
+import java.util.List;
+
+/// The effect of a command on a key space. Computing it changes nothing, so another thread may do
+/// that while the loop applies nothing else. It may read values from the disk.
+///
+/// @param next the key space after the command; the same one if the command has changed nothing
+/// @param reply it refers to no value outside the heap
+/// @param added the large values that the command has put into `next`
+record Outcome(KeySpace next, Reply reply, List<LargeValue> added) {
+  static final Reply NOT_FOUND = Reply.no(KeyValueStore.MISSING);
+  private static final Reply OK = Reply.ok("OK");
+
+  /// The largest result of a request in the log, by [Result#bytes]. Each node may store it in a
+  /// session between two heartbeats. The limit is part of the replicated state machine.
+  private static final long RESULT_BYTES_MAX = 10 << 20;
+
+  static Outcome of(byte[] command, KeySpace space, Values values) {
+    if (space.hasRevisions() && RequestFormat.isRequest(command)) {
+      return ofRequest(command, space, values);
+    }
+    return switch (StoreCommand.parse(command)) {
+      case Operation(Request.Operation request) -> {
+        KeySpace.Applied applied = space.applyText(request, values);
+        yield new Outcome(applied.next(), textReply(applied.result()), applied.added());
+      }
+      case Incr incr -> ofIncrement(incr, space, values);
+      case Keys(Bytes prefix) ->
+          unchanged(space, Reply.ok(String.join("", LongReplies.keys(space, prefix))));
+      case NotUnderstood no -> unchanged(space, notUnderstood(no.why()));
+    };
+  }
+
+  private static Outcome ofRequest(byte[] command, KeySpace space, Values values) {
+    try {
+      KeySpace.Applied applied = space.apply(RequestFormat.decode(command), values);
+      Result result = applied.result();
+      long bytes = result.bytes();
+      StoreException.require(bytes <= RESULT_BYTES_MAX, StoreException.Code.RESULT_TOO_LARGE);
+      Result loaded = bytes > 0 && result.largeBytes() > 0 ? result.loaded() : result;
+      return new Outcome(applied.next(), loaded.reply(), applied.added());
+    } catch (StoreException e) {
+      return unchanged(space, e.reply());
+    } catch (IOException e) {
+      return unchanged(space, notUnderstood("the request cannot be read"));
+    }
+  }
+
+  private static Reply textReply(Result result) {
+    return switch (result) {
+      case Result.Range get ->
+          get.pairs().isEmpty() ? NOT_FOUND : Reply.ok(get.pairs().getFirst().value().text());
+      case Result.DeleteRange del when del.deleted() == 0 -> NOT_FOUND;
+      case Result.Txn cas when !cas.succeeded() ->
+          Reply.no(textReply(cas.results().getFirst()).text());
+      default -> OK;
+    };
+  }
+
+  private static Outcome ofIncrement(Incr incr, KeySpace space, Values values) {
+    KeyValue pair = space.get(incr.key());
+    String value = pair == null ? "0" : pair.value().text();
+    Long number = StoreCommand.number(value);
+    if (number == null) {
+      return unchanged(space, Reply.no("not a number: " + incr.key() + " holds '" + value + "'"));
+    }
+    try {
+      String sum = Long.toString(Math.addExact(number, incr.by()));
+      KeySpace.Applied applied = space.applyText(Request.Put.of(incr.key(), Bytes.of(sum)), values);
+      return new Outcome(applied.next(), Reply.ok(sum), applied.added());
+    } catch (ArithmeticException e) {
+      String reason = "too large: " + number + " and " + incr.by() + " need more than 64 bits";
+      return unchanged(space, Reply.no(reason));
+    }
+  }
+
+  private static Outcome unchanged(KeySpace space, Reply reply) {
+    return new Outcome(space, reply, List.of());
+  }
+
+  static Reply notUnderstood(String why) {
+    return Reply.no("not understood: " + why);
+  }
+}
