@@ -45,12 +45,12 @@ groups:
           summary: "The disk of {{ $labels.instance }} is full"
           description: Make room on its file system (docs/operate/full-disk.md).
       - alert: RaftctlDamagedEntries
-        expr: raftctl_damaged_entries > 0
+        expr: raftctl_damaged_entries > 0 or raftctl_corrupt_values > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot repair its log"
-          description: Start the other nodes, which have the entries (docs/operate/repair.md).
+          summary: "{{ $labels.instance }} cannot repair its data"
+          description: Start the other nodes, which have intact copies (docs/operate/repair.md).
       - alert: RaftctlSlowDisk
         expr: histogram_quantile(0.99, rate(raftctl_log_sync_duration_seconds_bucket[5m])) > 0.25
         for: 10m

@@ -173,6 +173,11 @@ final class DeferredLog implements LogStore {
   }
 
   @Override
+  public List<Entry> configurations() {
+    return afterWrites(disk::configurations);
+  }
+
+  @Override
   public EntryId base() {
     return disk.base();
   }

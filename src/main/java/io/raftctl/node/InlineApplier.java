@@ -103,8 +103,8 @@ public final class InlineApplier implements Applier {
     if (state.last().index() <= applied.index()) {
       return; // The snapshot replaces entries that were applied before the disk lost them.
     }
-    machine.restore(state.state());
     isDiscarded = false;
+    machine.restore(state.state());
     applied = state.last();
     configuration = state.configuration();
     unapplied.removeIf(entry -> entry.index() <= applied.index());

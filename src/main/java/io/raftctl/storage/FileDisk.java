@@ -2,7 +2,9 @@ package io.raftctl.storage;
 
 import io.raftctl.system.LocalFiles;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -423,6 +425,8 @@ public final class FileDisk implements Disk, AutoCloseable {
           total += Math.max(0, count);
         }
         return total;
+      } catch (ClosedByInterruptException e) {
+        throw new InterruptedIOException(path + ": " + reason(e));
       } catch (IOException e) {
         throw named(path, e);
       }

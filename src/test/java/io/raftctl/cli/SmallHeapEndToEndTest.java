@@ -8,10 +8,6 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -61,35 +57,21 @@ class SmallHeapEndToEndTest {
     assertThat(read.out().lines().filter(line -> line.endsWith(VALUE)).count()).isEqualTo(KEYS);
   }
 
-  /// With these options, G1 marks late and frees only empty regions. Each region keeps a value.
+  /// Small values stay in the heap. With its session, the limit is reached after about 78,000 keys.
   @Test
   @LongRun
-  void nodeRefusesWritesBecauseOfDataAndNotBecauseOfGarbage() throws Exception {
-    start(
-        "-Xms192m -Xmx192m -Xmn16m -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=75"
-            + " -XX:G1HeapWastePercent=100 "
-            + Launcher.SHORT_LIVED);
-    shell.submit("put first 1\n").assertExit(0);
-    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-      for (int i = 0; i < 4000; i++) {
-        assertThat(put(client, "old" + i / 10)).as("write %d", i).isEqualTo(200);
-      }
+  void nodeRefusesWritesAtTheComputedLimitOfItsMemory() throws Exception {
+    start("-Xmx64m " + Launcher.SHORT_LIVED);
+    String value = "x".repeat(250);
+    String puts =
+        IntStream.range(0, 90_000)
+            .mapToObj(key -> "put k" + key + " " + value + "\n")
+            .collect(Collectors.joining());
 
-      int keys = 0;
-      while (put(client, "new" + keys) == 200) {
-        keys++;
-      }
-      assertThat(keys).isGreaterThan(1000);
-    }
-    assertThat(shell.run("get", "first").out()).isEqualTo("1\n");
-  }
+    ProcessRun filled = shell.submit(puts);
 
-  /// Writes 50 KB, and returns the status.
-  private int put(HttpClient client, String key) throws Exception {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + address + "/kv/" + key))
-            .PUT(HttpRequest.BodyPublishers.ofString(VALUE.repeat(5)))
-            .build();
-    return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    assertThat(filled.err()).contains("the memory of node 1, which leads, is full");
+    assertThat(filled.out().lines().filter("OK"::equals).count()).isBetween(76_000L, 84_000L);
+    assertThat(shell.run("get", "k1").out()).isEqualTo(value + "\n");
   }
 }

@@ -83,6 +83,11 @@ public final class EtcdCommand extends Subcommand {
     }
     ForegroundNode node = ForegroundNode.start(settings, null, log, report);
     MemberDirectory.markAsUsed(settings.data(), log::warn);
+    String unreachable =
+        FlagSettings.quotaWarning(settings.etcd().quotaBytes(), Runtime.getRuntime().maxMemory());
+    if (!unreachable.isEmpty()) {
+      log.warn(unreachable);
+    }
     String warning = warning(settings);
     if (!warning.isEmpty()) {
       log.warn(warning);

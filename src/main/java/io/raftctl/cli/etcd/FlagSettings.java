@@ -28,6 +28,13 @@ import java.util.stream.Stream;
 
 /// Converts the values of etcd's flags to the settings of a node, with the defaults of etcd.
 final class FlagSettings {
+  private static final long QUOTA_BYTES_DEFAULT = 2L << 30;
+
+  /// The heap for a key of Kubernetes, and the size of its value.
+  private static final int USUAL_KEY_HEAP_BYTES = 200;
+
+  private static final int USUAL_VALUE_BYTES = 5 << 10;
+
   /// The name of a member without `--name`.
   static final String NAME = "default";
 
@@ -189,8 +196,20 @@ final class FlagSettings {
   /// default quota, so the default is never less than the size that their heap could hold.
   private static long quotaBytes(FlagValues flags) {
     long bytes = flags.number("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
-    long byDefault = Math.max(2L << 30, Runtime.getRuntime().maxMemory() / 3 * 2);
+    long byDefault = Math.max(QUOTA_BYTES_DEFAULT, Runtime.getRuntime().maxMemory() / 3 * 2);
     return bytes == 0 ? byDefault : bytes > 0 ? bytes : Long.MAX_VALUE;
+  }
+
+  /// Warns of a raised quota that values of a usual size cannot reach, because the heap is too
+  /// small for their keys; otherwise empty.
+  static String quotaWarning(long quotaBytes, long heapBytes) {
+    long keys = heapBytes / 3 * 2 / USUAL_KEY_HEAP_BYTES;
+    boolean isRaised = quotaBytes > QUOTA_BYTES_DEFAULT && quotaBytes < Long.MAX_VALUE;
+    return isRaised && quotaBytes / keys > USUAL_VALUE_BYTES
+        ? ("a heap of %d MiB holds about %d keys, so the quota is reached only if their values"
+                + " have %d bytes on average; for more keys, raise -Xmx in RAFTCTL_JAVA_OPTS")
+            .formatted(heapBytes >> 20, keys, quotaBytes / keys)
+        : "";
   }
 
   /// raftctl signs logins with its own key, so only the `ttl` of a JSON Web Token counts.

@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// A state with large values is saved as a checkpoint, once all members understand that format.
 ///
 /// A snapshot is due when the log since the last one has the configured size, and is long enough to
-/// be worth the writes: as long as the last snapshot, or eight times as long as the last
-/// checkpoint. While a peer catches up, only the first rule counts, so that a transfer has time to
-/// finish.
+/// be worth the writes: as long as the last snapshot, or four times as long as the last checkpoint.
+/// While a peer catches up, only the first rule counts, so that a transfer has time to finish.
 ///
 /// If a snapshot cannot be written, the log stays as it was, and the node tries again.
 public final class SnapshotSaver {
@@ -38,7 +37,7 @@ public final class SnapshotSaver {
   /// The interval of the work that no entry causes.
   private static final int UPKEEP_TICKS = 50;
 
-  private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 8;
+  private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 4;
 
   private final NodeStorage storage;
   private final SnapshotStore store;

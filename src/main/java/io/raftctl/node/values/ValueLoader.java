@@ -7,7 +7,7 @@ import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.snapshot.CheckpointInput;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
-import java.io.EOFException;
+import io.raftctl.store.request.FieldFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -65,10 +65,7 @@ public final class ValueLoader {
         if (length <= store.options().smallBytesMax()) {
           return null;
         }
-        byte[] content = readNBytes(length);
-        if (content.length < length) {
-          throw new EOFException();
-        }
+        byte[] content = FieldFormat.bytes(length, this).shared();
         DiskValue value = new DiskValue(store, content);
         batch.add(value, content);
         store.loaded(value, false);

@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.transport.grpc.bypass.Bypass;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -81,12 +82,21 @@ public final class GuardedService {
       try {
         // The length of a compressed message is known only once it is read.
         boolean isSmall = bytes instanceof KnownLength && bytes.available() <= SMALL_BYTES;
-        return isSmall ? known.parse(bytes) : counted(bytes.readAllBytes());
+        return isSmall ? known.parse(bytes) : counted(all(bytes));
       } catch (StatusRuntimeException e) {
         return new Unreadable(String.valueOf(e.getStatus().getDescription()));
       } catch (IOException e) {
         return new Unreadable(String.valueOf(e.getMessage()));
       }
+    }
+
+    private static byte[] all(InputStream bytes) throws IOException {
+      if (!(bytes instanceof KnownLength)) {
+        return bytes.readAllBytes();
+      }
+      byte[] all = new byte[bytes.available()];
+      new DataInputStream(bytes).readFully(all);
+      return all;
     }
 
     private Object counted(byte[] bytes) throws IOException {

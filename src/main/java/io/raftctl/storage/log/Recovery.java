@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
@@ -56,6 +57,9 @@ final class Recovery {
 
   /// The damaged entries by index.
   private final TreeMap<Long, DamagedEntry> damaged = new TreeMap<>();
+
+  /// The indexes of all configuration entries, even of those that were replaced.
+  private final TreeSet<Long> configurations = new TreeSet<>();
 
   /// Headers, and zeros that fill up marks, which have to be written again.
   private final List<StartRepair.Patch> patches = new ArrayList<>();
@@ -162,6 +166,11 @@ final class Recovery {
   /// The damaged entries, in the order of their indexes.
   List<DamagedEntry> damaged() {
     return List.copyOf(damaged.values());
+  }
+
+  /// The indexes at which the log may have configuration entries.
+  SortedSet<Long> configurations() {
+    return configurations;
   }
 
   /// The writer of copies of headers, positioned after the last record.
@@ -359,6 +368,9 @@ final class Recovery {
       damaged.tailMap(header.index()).clear();
     }
     index.put(header.id(), header.position(), records - 1);
+    if (header.kind() == Entry.Kind.CONFIGURATION.code()) {
+      configurations.add(header.index());
+    }
     if (header.equals(lost)) {
       damaged.put(header.index(), header.withoutData());
       observer.damaged(segment, header);

@@ -5,6 +5,7 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.log.DamagedEntry;
+import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.HardStateFile;
@@ -15,7 +16,10 @@ import io.raftctl.storage.WriteLimits;
 import io.raftctl.storage.log.RecordFormat.Position;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -60,6 +64,9 @@ public final class SegmentedLog implements LogStore {
   private final LogIndex index;
   private HardState hardState;
 
+  /// The indexes at which the log may have configuration entries. A start reads only these.
+  private final NavigableSet<Long> configurations;
+
   /// The end of the written records. Everything from `durable` up to here may be unsynced.
   private long written;
 
@@ -78,6 +85,7 @@ public final class SegmentedLog implements LogStore {
     this.index = recovery.index();
     this.headerCopies = recovery.headerCopies();
     this.damagedAtStart = recovery.damaged();
+    this.configurations = new TreeSet<>(recovery.configurations());
     this.reader = new EntryReader(chain, this::runOf);
     this.repair = new EntryRepair(chain, reader);
     this.writer =
@@ -159,6 +167,24 @@ public final class SegmentedLog implements LogStore {
   @Override
   public List<DamagedEntry> damaged() {
     return damagedAtStart;
+  }
+
+  @Override
+  public List<Entry> configurations() {
+    List<Long> indexes;
+    synchronized (lock) {
+      TermRuns terms = index.terms();
+      indexes = List.copyOf(configurations.subSet(terms.firstIndex(), terms.lastIndex() + 1));
+    }
+    List<Entry> found = new ArrayList<>();
+    for (long at : indexes) {
+      try {
+        found.addAll(read(at, at, 0));
+      } catch (DamagedEntryException e) {
+        // The core learns of it when it is repaired.
+      }
+    }
+    return found.stream().filter(it -> it.kind() == Entry.Kind.CONFIGURATION).toList();
   }
 
   /// @throws IllegalArgumentException if the entries do not follow each other and the log
@@ -369,6 +395,9 @@ public final class SegmentedLog implements LogStore {
           index.beginSegment(chain.get(Position.segment(batch[i])));
         }
         index.put(entries.get(i).id(), batch[i], batchOrdinals[i]);
+        if (entries.get(i).kind() == Entry.Kind.CONFIGURATION) {
+          configurations.add(entries.get(i).index());
+        }
       }
       written = Position.of(writer.segment(), writer.at());
       if (newHardState != null) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// accepted as new ones, because their checksums start from the checksum of the old segment's
 /// header ([RecordFormat]). But bytes that are neither zeros nor a record look like damage. So the
 /// file is overwritten from end to end and synced like a new one ([Segment#create]). Reuse
-/// therefore saves space, but no writes. Until the file is synced, it has the name of a spare, so
+/// therefore saves space, but no work. Until the file is synced, it has the name of a spare, so
 /// after a crash it is still a spare.
 ///
 /// A segment becomes a spare once it is certain that the log begins after it ([LogStart]). If a

@@ -16,6 +16,9 @@ final class IncomingSnapshot {
   private static final Pattern NAME =
       Pattern.compile("incoming-([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18})-([0-9a-f]{8})");
 
+  /// A node that receives a snapshot appends no entries, so a long sync delays little else.
+  private static final int SYNC_BYTES = 16 << 20;
+
   private final String name;
   private final Snapshot snapshot;
   private final Disk.File file;
@@ -96,7 +99,7 @@ final class IncomingSnapshot {
       int known = (int) (stored - position);
       file.write(ByteBuffer.wrap(data, known, data.length - known), stored);
       stored = end;
-      if (stored - syncedUpTo >= FileOutput.PIECE_BYTES) {
+      if (stored - syncedUpTo >= SYNC_BYTES) {
         sync();
       }
     }

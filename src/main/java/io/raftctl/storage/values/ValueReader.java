@@ -70,10 +70,9 @@ public final class ValueReader implements AutoCloseable {
   private int readAlone(ValuePlace place, long position, ByteBuffer target) throws IOException {
     try (Disk.File file = disk.open(ValueFiles.name(place.file()))) {
       return file.read(target, position);
+    } catch (InterruptedIOException e) {
+      throw e;
     } catch (IOException e) {
-      if (Thread.currentThread().isInterrupted()) {
-        throw new InterruptedIOException("the read of a value was interrupted");
-      }
       throw new CorruptValueException(disk, place, "cannot be read (" + e.getMessage() + ")");
     }
   }

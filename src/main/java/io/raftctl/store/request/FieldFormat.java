@@ -21,6 +21,9 @@ import java.util.List;
 ///         if new is 0: createRevision (number)  version (number)  lease (number)
 /// ```
 public final class FieldFormat {
+  /// Longer bytes are read in steps, because damaged bytes may contain a huge length.
+  private static final int TRUSTED_LENGTH_MAX = 64 << 10;
+
   private FieldFormat() {}
 
   @FunctionalInterface
@@ -60,7 +63,13 @@ public final class FieldFormat {
     return bytes(endsWithin(Integer.BYTES, in) ? 0 : in.readInt(), in);
   }
 
-  private static Bytes bytes(int length, DataInputStream in) throws IOException {
+  /// Reads the content of `bytes`, after their length.
+  public static Bytes bytes(int length, DataInputStream in) throws IOException {
+    if (length >= 0 && length <= TRUSTED_LENGTH_MAX && !(in instanceof Start)) {
+      byte[] exact = new byte[length];
+      in.readFully(exact);
+      return Bytes.wrap(exact);
+    }
     byte[] content = in.readNBytes(Math.max(0, length));
     require(content.length == length || in instanceof Start);
     return Bytes.wrap(content);

@@ -66,6 +66,12 @@ class SimulationTest {
     least.put(Mark.DISK_LOST, (long) Depth.count(5, 50));
     least.put(Mark.SNAPSHOT_FALLBACK, SEEDS / 10);
     least.put(Mark.SNAPSHOT_REPLACED, SEEDS / 100);
+    least.put(Mark.CHECKPOINT_WRITTEN, SEEDS);
+    least.put(Mark.VALUE_FILE_REMOVED, SEEDS);
+    least.put(Mark.DEFRAGMENTED, SEEDS);
+    least.put(Mark.VALUE_REPAIRED, SEEDS / 50);
+    least.put(Mark.STATE_DISCARDED, SEEDS / 10);
+    least.put(Mark.FIGURE_8, SEEDS / 20);
     least.put(Mark.NODE_JOINED, SEEDS / 10);
     least.put(Mark.JOINER_DISMISSED, SEEDS / 20);
     least.put(Mark.NODE_MOVED, SEEDS / 10);

@@ -155,7 +155,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
 
     /// Short messages and flapping leaders let a schedule steer the world into Figure 8.
     private boolean aimsAtFigure8() {
-      return !faults.isNamed() && RandomSources.of(seed, "aim").nextInt(FIGURE_8_ONE_IN) == 0;
+      return RandomSources.of(seed, "aim").nextInt(FIGURE_8_ONE_IN) == 0;
     }
 
     private ValueOptions values() {
@@ -176,7 +176,8 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       put(
           all,
           FaultConfig.FLAPS,
-          faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)) || aimsAtFigure8());
+          faults.has(NamedFault.FLAPPING_LEADER, oneIn(4))
+              || (aimsAtFigure8() && !faults.isNamed()));
       put(all, FaultConfig.PAUSES, faults.has(NamedFault.PAUSE, oneIn(4)));
       put(all, FaultConfig.RESTARTS, faults.isNamed(NamedFault.RESTART));
       // In half of the worlds with paused nodes, the whole machines are suspended.

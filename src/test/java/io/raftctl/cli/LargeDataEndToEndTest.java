@@ -1,0 +1,164 @@
+package io.raftctl.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Launcher;
+import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NodeProcesses;
+import io.raftctl.testing.ProcessRun;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Real nodes whose values are larger than their heaps.
+@EndToEnd
+@LongRun
+class LargeDataEndToEndTest {
+  private static final String SMALL_HEAP = "-Xmx64m " + Launcher.SHORT_LIVED;
+  private static final int KEYS = 4_000;
+
+  private final List<String> addresses =
+      List.of(FreePorts.address(), FreePorts.address(), FreePorts.address());
+  private final Path folder;
+  private final NodeProcesses shell;
+
+  LargeDataEndToEndTest(@TempDir Path folder) throws IOException {
+    this.folder = folder;
+    this.shell = new NodeProcesses(folder, addresses.subList(0, 2));
+  }
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    shell.killAll();
+  }
+
+  /// About 20 KB.
+  private static String value(int key) {
+    return "<%04d>".formatted(key).repeat(3_400);
+  }
+
+  private Process start(int id) throws Exception {
+    String peers = "1=%s,2=%s,3=%s".formatted(addresses.toArray());
+    return shell.start(
+        "" + id,
+        shell
+            .command(
+                "node",
+                "--id=" + id,
+                "--peers=" + peers,
+                "--listen=" + addresses.get(id - 1),
+                "--http=127.0.0.1:0",
+                "--data-dir=data-" + id,
+                "--snapshot-bytes=4MiB",
+                "--election-timeout=2s",
+                "--ready-file=" + id + ".ready")
+            .with("RAFTCTL_JAVA_OPTS", SMALL_HEAP));
+  }
+
+  private ProcessRun withSmallHeap(String arguments) throws Exception {
+    return shell.script("RAFTCTL_JAVA_OPTS=-Xmx48m $RAFTCTL " + arguments).run();
+  }
+
+  /// Empty if the node does not answer with 200.
+  private String http(int id, String path, String... body) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + addresses.get(id - 1) + path));
+    if (body.length > 0) {
+      request.POST(HttpRequest.BodyPublishers.ofString(body[0]));
+    }
+    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      HttpResponse<String> reply =
+          client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      return reply.statusCode() == 200 ? reply.body() : "";
+    } catch (IOException | InterruptedException e) {
+      return "";
+    }
+  }
+
+  private List<Path> valueFiles(int id) throws IOException {
+    try (Stream<Path> files = Files.list(folder.resolve("data-" + id))) {
+      return files.filter(file -> ValueFiles.isName(file.getFileName().toString())).toList();
+    }
+  }
+
+  @Test
+  void clusterHoldsTransfersRepairsSavesAndFreesThem() throws Exception {
+    start(1);
+    start(2);
+    Process third = start(3);
+    Await.until(
+        "all members have answered",
+        () -> !http(3, "/v3/kv/range", "{\"key\":\"YQ==\"}").isEmpty());
+    third.destroyForcibly().waitFor();
+    shell
+        .submit(
+            IntStream.range(0, KEYS)
+                .mapToObj(key -> "put k" + key + " " + value(key) + "\n")
+                .collect(Collectors.joining()))
+        .assertExit(0);
+
+    third = start(3);
+    Await.until("node 3 has caught up", () -> http(3, "/kv/k3999").equals(value(3999)));
+    assertThat(shell.log("3")).contains("received the snapshot");
+    assertThat(http(3, "/kv/k?prefix").lines()).hasSize(KEYS);
+
+    assertThat(http(3, "/v3/maintenance/defragment", "{}")).isNotEmpty();
+    third.destroyForcibly().waitFor();
+    corruptValueOfNode3();
+    assertThat(shell.run("log", "verify", "data-3").out()).contains("the checksum of a value");
+    start(3);
+    Await.until("node 3 has repaired it", () -> http(3, "/kv/k7").equals(value(7)));
+
+    backUpAndRestore();
+    shell.run("del", "--prefix", "k").assertExit(0);
+    Await.until("node 3 has deleted the keys", () -> http(3, "/kv/k7").isEmpty());
+    assertThat(http(3, "/v3/maintenance/defragment", "{}")).isNotEmpty();
+    assertThat(valueFiles(3)).isEmpty();
+  }
+
+  private void corruptValueOfNode3() throws IOException {
+    for (Path file : valueFiles(3)) {
+      String content = Files.readString(file, UTF_8);
+      Files.writeString(file, content.replaceFirst("<0007>", "<0OO7>"), UTF_8);
+    }
+  }
+
+  /// In both formats, with a heap that is smaller than the data.
+  private void backUpAndRestore() throws Exception {
+    withSmallHeap("snapshot save etcd.db --format etcd").assertExit(0);
+    withSmallHeap("snapshot restore etcd.db --cluster new --id 1 --data-dir new").assertExit(0);
+    withSmallHeap("snapshot save backup").assertExit(0);
+    assertThat(Files.size(folder.resolve("backup"))).isGreaterThan(80_000_000);
+    assertThat(withSmallHeap("snapshot verify etcd.db").out()).contains(KEYS + " keys");
+
+    String address = FreePorts.address();
+    shell.start(
+        "new",
+        shell
+            .command(
+                "node",
+                "--cluster=new",
+                "--listen=" + address,
+                "--http=127.0.0.1:0",
+                "--data-dir=new",
+                "--ready-file=new.ready")
+            .with("RAFTCTL_JAVA_OPTS", SMALL_HEAP));
+    assertThat(shell.run("get", "k7", "--endpoints", address).out()).isEqualTo(value(7) + "\n");
+  }
+}
