@@ -24,6 +24,7 @@ enum Bench implements Named {
       "--timeout"),
   START("--runs"),
   FAILOVER("--runs"),
+  SIZE("--keys", "--key-size", "--value-size", "--runs"),
   IDLE("--warmup", "--time"),
   COMMAND("--endpoints", "--runs");
 

@@ -14,6 +14,7 @@ import io.raftctl.lab.benchmark.CommandTimes;
 import io.raftctl.lab.benchmark.Comparison;
 import io.raftctl.lab.benchmark.Load;
 import io.raftctl.lab.benchmark.LoadRun;
+import io.raftctl.lab.benchmark.SizeRun;
 import io.raftctl.lab.benchmark.TemporaryCluster;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
@@ -43,7 +44,8 @@ public final class BenchCommand extends Subcommand {
       syntax.option(
           "-e,--endpoints", "HOST:PORT,...", "The cluster to measure (default: a temporary one).");
   private final OptionSpec nodes =
-      syntax.integer("-n,--nodes", "N", "Number of nodes of the temporary cluster (default: 3).");
+      syntax.integer(
+          "-n,--nodes", "N", "Number of nodes of the temporary cluster (default: 3; size 1).");
   private final OptionSpec data =
       syntax.option("--data", "DIR", "Directory for the temporary cluster (default: here).");
   private final OptionSpec jvm =
@@ -56,11 +58,12 @@ public final class BenchCommand extends Subcommand {
       syntax.integer("--clients", "N", "Number of concurrent requests (default: 256).");
   private final OptionSpec connections =
       syntax.integer("--connections", "N", "Number of connections of the clients (default: 1).");
-  private final OptionSpec keys = syntax.integer("--keys", "N", "Number of keys (default: 10000).");
+  private final OptionSpec keys =
+      syntax.integer("--keys", "N", "Number of keys (default: 10000; size 200000).");
   private final OptionSpec keySize =
       syntax.integer("--key-size", "BYTES", "Size of a key (default: 16).");
   private final OptionSpec valueSize =
-      syntax.integer("--value-size", "BYTES", "Size of a value (default: 256).");
+      syntax.integer("--value-size", "BYTES", "Size of a value (default: 256; size 5120).");
   private final OptionSpec reads =
       syntax.integer("--reads", "PERCENT", "Share of reads (default: 0).");
   private final OptionSpec protocol =
@@ -94,7 +97,8 @@ public final class BenchCommand extends Subcommand {
       load      throughput and latencies; each client waits for its answer
       start     from the start of a new cluster to its first accepted write
       failover  from killing the leader to the next accepted write
-      idle      CPU time of the nodes while the cluster is idle
+      size      memory of a node with 1 GB of values, and the time of its restart
+          idle      CPU time of the nodes while the cluster is idle
       command   durations of 'raftctl get' and 'raftctl status'
 
     Keys that begin with 'bench' stay in the clusters of -e and --against.
@@ -120,6 +124,10 @@ public final class BenchCommand extends Subcommand {
             case LOAD -> load(clusters, report);
             case START -> later(to::timings, times.start(runs(5)));
             case FAILOVER -> later(to::timings, times.failover(runs(10)));
+            case SIZE ->
+                later(
+                    to::size,
+                    new SizeRun(Options.read(() -> settings(bench))).run(clusters, runs(5)));
             case IDLE -> later(to::idle, times.idle(warmUp(bench), time()));
             case COMMAND -> later(to::command, command(clusters, report.console()));
           };
@@ -137,13 +145,13 @@ public final class BenchCommand extends Subcommand {
     return switch (bench) {
       case LOAD -> against.getValue() == null ? once : once.multipliedBy(2L * runs(5));
       case IDLE -> once;
-      case START, FAILOVER, COMMAND -> null;
+      case START, FAILOVER, SIZE, COMMAND -> null;
     };
   }
 
   private Supplier<ExitCode> load(ClusterLauncher clusters, Report report)
       throws InterruptedException {
-    Load load = Options.read(this::settings); // Checked before anything is started.
+    Load load = Options.read(() -> settings(Bench.LOAD)); // Checked before anything is started.
     Endpoints running = running(endpoints, report.console());
     Endpoints other = running(against, report.console());
     try (TemporaryCluster own = running == null ? clusters.start() : null) {
@@ -199,7 +207,7 @@ public final class BenchCommand extends Subcommand {
     }
   }
 
-  private Load settings() {
+  private Load settings(Bench bench) {
     String spoken = Options.valueOr(protocol, "raftctl");
     if (!PROTOCOLS.contains(spoken)) {
       throw ClusterException.usage("unknown --protocol '" + spoken + "'", "choose raftctl or etcd");
@@ -208,9 +216,9 @@ public final class BenchCommand extends Subcommand {
         spoken.equals("etcd"),
         Options.valueOr(clients, 256),
         Options.valueOr(connections, 1),
-        Options.valueOr(keys, 10_000),
+        Options.valueOr(keys, bench == Bench.SIZE ? 200_000 : 10_000),
         Options.valueOr(keySize, 16),
-        Options.valueOr(valueSize, 256),
+        Options.valueOr(valueSize, bench == Bench.SIZE ? 5120 : 256),
         Options.valueOr(reads, 0),
         Options.valueOr(range, 1),
         Options.valueOr(watchers, 0),
@@ -241,7 +249,7 @@ public final class BenchCommand extends Subcommand {
         };
     return new ClusterLauncher(
         "bench",
-        Options.valueOr(nodes, 3),
+        Options.valueOr(nodes, bench == Bench.SIZE ? 1 : 3),
         console.directory().resolve(folder),
         program,
         ClusterRegistry.ofUser(console.env()),

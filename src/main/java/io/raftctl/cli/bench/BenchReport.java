@@ -8,11 +8,13 @@ import io.raftctl.api.Table;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.ClusterTimes;
 import io.raftctl.lab.benchmark.CommandTimes;
+import io.raftctl.lab.benchmark.SizeRun;
 import io.raftctl.lab.benchmark.Spread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Prints the results of all benchmarks except `load`, as a table or as JSON.
 final class BenchReport {
@@ -41,6 +43,22 @@ final class BenchReport {
             .and("aotCache", times.cached())
             .and("get", add(times.get(), new JsonObject()))
             .and("status", add(times.status(), new JsonObject())));
+    return ExitCode.DONE;
+  }
+
+  ExitCode size(SizeRun.Result result) {
+    String memory =
+        result.residentBytes().stream()
+            .map(bytes -> ", resident memory " + (bytes >> 20) + " MiB")
+            .collect(Collectors.joining());
+    report.print(
+        "values %d MiB%s\n%s"
+            .formatted(
+                result.dataBytes() >> 20, memory, table(Map.of("restart", result.restarts()))),
+        JsonData.of("bench", name)
+            .and("dataBytes", result.dataBytes())
+            .and("residentBytes", result.residentBytes())
+            .and("restart", add(result.restarts(), new JsonObject())));
     return ExitCode.DONE;
   }
 

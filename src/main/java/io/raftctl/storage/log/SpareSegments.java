@@ -61,7 +61,6 @@ final class SpareSegments {
 
   /// Creates the segment `number` from a spare; null if there is none.
   ///
-
   /// @throws NoRoomException if even existing blocks cannot be written, because the file system
   ///   copies on write; then the spare is removed
   @Nullable Segment create(long number, int owner, Filling filling) throws IOException {

@@ -8,6 +8,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
+import io.raftctl.api.Json;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
@@ -18,6 +19,7 @@ import io.raftctl.testing.ProcessRun.Order;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +84,18 @@ class BenchEndToEndTest {
     JsonObject events = json.getObject("events");
     assertThat(events.getInt("done")).isGreaterThan(json.getObject("writes").getInt("done"));
     assertThat(events.getDouble("p50Millis")).isStrictlyBetween(0.0, 60_000.0);
+  }
+
+  @Test
+  @LongRun
+  void sizeReportsTheMemoryAndEachRestart() throws Exception {
+    ProcessRun run = raftctl("size", "--keys", "500", "--runs", "2", "-o", "json");
+
+    run.assertExit(0);
+    JsonObject json = Objects.requireNonNull(Json.object(run.out()));
+    assertThat(json.getLong("dataBytes")).isEqualTo(500 * 5120);
+    assertThat(json.getArray("residentBytes").getLong(0)).isGreaterThan(10 << 20);
+    assertThat(json.getObject("restart").getArray("millis")).hasSize(2);
   }
 
   @Test
