@@ -297,7 +297,8 @@ public final class CommandService {
     }
     CompletableFuture<@Nullable AppliedState> state = new CompletableFuture<>();
     Consumer<Answer> failed = answer -> state.completeExceptionally(problem(answer));
-    if (node.values() instanceof ValueStore values) {
+    ValueStore values = node.values();
+    if (values != null) {
       caller.memory().onClose(values.files().pin()::close);
     }
     node.confirm(caller.timeout(), () -> node.state(state::complete), failed);

@@ -189,10 +189,10 @@ class MonitoringEndToEndTest {
     Await.until(
         "the alert about memory fires",
         () -> {
-          String value = "x".repeat(50_000);
+          String value = "x".repeat(250); // A longer value would be on the disk.
           var _ =
               client.submit(
-                  IntStream.range(0, 100)
+                  IntStream.range(0, 10_000)
                       .mapToObj(i -> "put k%d.%d %s\n".formatted(round[0], i, value))
                       .collect(Collectors.joining()));
           round[0]++;

@@ -44,7 +44,8 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
   /// If no intact snapshot reaches the log, the state machine stays empty, and the core asks a peer
   /// for a snapshot ([io.raftctl.raft.repair]).
   public Recovered recover(SessionMachine machine, ValueStore values) {
-    if (machine.store() instanceof StoreMachine store) {
+    StoreMachine store = machine.store();
+    if (store != null) {
       store.keepValuesIn(values);
     }
     ValueLoader loader = new ValueLoader(values);

@@ -71,10 +71,10 @@ public final class SnapshotSaver {
 
   /// One snapshot.
   ///
-  /// @param round as in [ValueFiles#beginRound]
   /// @param isRequested whether it is retried after a failure
   /// @param defragmented the requests that it answers; usually none
-  private record Job(long round, boolean isRequested, List<CompletableFuture<Void>> defragmented) {
+  private record Job(
+      ValueStore.Round round, boolean isRequested, List<CompletableFuture<Void>> defragmented) {
     boolean defragments() {
       return !defragmented.isEmpty();
     }
@@ -116,7 +116,7 @@ public final class SnapshotSaver {
       while (!defragmentations.isEmpty()) {
         defragmented.add(defragmentations.remove());
       }
-      Job job = new Job(values.files().beginRound(), wanted, defragmented);
+      Job job = new Job(values.beginRound(), wanted, defragmented);
       saving = true;
       wanted = false;
       bytes = 0;
@@ -175,14 +175,10 @@ public final class SnapshotSaver {
         .saving()
         .execute(
             () -> {
-              try {
-                var _ = storage.log().removeSpares();
-                values.completeFiles();
-                defragmentations.add(done);
-                values.wakeLoop();
-              } catch (NoRoomException e) {
-                done.completeExceptionally(e);
-              }
+              var _ = storage.log().removeSpares();
+              values.completeFiles();
+              defragmentations.add(done);
+              values.wakeLoop();
             });
     return done;
   }
@@ -206,6 +202,7 @@ public final class SnapshotSaver {
   /// @return the reason why there is no snapshot of this state now, or null
   private @Nullable IOException trySave(AppliedState state, Job job) {
     try {
+      values.dropUnused(state.state().machine(), job.round, store.valueFiles());
       boolean isWanted = job.defragments() || (isCheckpointWanted && allowsCheckpoint(state));
       if (newest() < state.last().index() + (isWanted && state.last().index() > 0 ? 1 : 0)) {
         save(state, job);
@@ -242,7 +239,7 @@ public final class SnapshotSaver {
       environment.moving().execute(this::removeOutdatedIncoming);
     }
     needed.addAll(store.valueFiles());
-    values.files().keepOnly(needed, job.round);
+    values.files().keepOnly(needed, job.round.number());
     removeUnusedValues();
   }
 

@@ -11,9 +11,13 @@ import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.storage.values.ValueWriter;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// writes. If the disk is full, the values stay in the heap, and the node takes no commands until
 /// they are written. Any other error of the disk stops the node.
 ///
-/// The loop's thread calls [#tick] and [#keep]; any thread may call the other methods.
+/// The loop's thread calls [#tick], [#keep] and [#beginRound]; any thread may call the other
+/// methods.
 public final class ValueStore implements Values, AutoCloseable {
   /// The interfaces to the threads of the node.
   ///
@@ -63,6 +68,9 @@ public final class ValueStore implements Values, AutoCloseable {
   private volatile boolean isUsed;
   private volatile boolean isDiskFull;
   private int ticks;
+
+  /// The value that was kept last, or null. Owned by the loop's thread.
+  private @Nullable LargeValue lastKept;
 
   public ValueStore(ValueFiles files, ValueOptions options, Environment environment) {
     this.files = files;
@@ -103,6 +111,7 @@ public final class ValueStore implements Values, AutoCloseable {
       bytes += value.length();
     }
     isUsed = true;
+    lastKept = added.getLast();
     if (unwrittenBytes.addAndGet(bytes) >= options.batchBytes() && !isDiskFull) {
       planWrite();
     }
@@ -141,7 +150,7 @@ public final class ValueStore implements Values, AutoCloseable {
   /// Counts a tick, and writes the values that are too few for a batch.
   public void tick() {
     ticks++;
-    if (!unwritten.isEmpty() && (!isDiskFull || ticks % RETRY_TICKS == 0)) {
+    if (isDiskFull ? ticks % RETRY_TICKS == 0 : !unwritten.isEmpty()) {
       planWrite();
     }
     scrubber.tick();
@@ -199,18 +208,67 @@ public final class ValueStore implements Values, AutoCloseable {
     return count;
   }
 
+  /// The moment at which the node takes its state for a snapshot.
+  ///
+  /// @param number as in [ValueFiles#beginRound]
+  /// @param lastKept the newest value that the state can have
+  public record Round(long number, @Nullable LargeValue lastKept) {}
+
+  /// Called on the loop's thread, just before it takes the state.
+  public Round beginRound() {
+    return new Round(files.beginRound(), lastKept);
+  }
+
+  /// Frees space without needing any, if the disk is full: the values that a state lacks are never
+  /// written, and their files are removed. It waits for the disk.
+  ///
+  /// @param ofCheckpoints the files to which the checkpoints refer
+  public void dropUnused(StateMachine.State state, Round round, Set<Integer> ofCheckpoints)
+      throws IOException {
+    if (!isDiskFull) {
+      return;
+    }
+    Set<Integer> needed = new TreeSet<>(ofCheckpoints);
+    synchronized (batch) {
+      Set<DiskValue> live = new LinkedHashSet<>();
+      for (DiskValue value : valuesOf(state)) {
+        var _ = value.isWritten() ? needed.add(value.file()) : live.add(value);
+      }
+      dropUnwritten(live, round.lastKept);
+      files.keepOnly(needed, round.number);
+    }
+    files.removeUnused();
+    wakeLoop();
+  }
+
+  /// Values after `last` stay, because they belong to later states.
+  private void dropUnwritten(Set<DiskValue> live, @Nullable LargeValue last) {
+    boolean isAtEnd = last == null || !unwritten.contains(last);
+    for (Iterator<DiskValue> all = unwritten.iterator(); !isAtEnd; ) {
+      DiskValue value = all.next();
+      isAtEnd = value.equals(last);
+      if (!live.contains(value)) {
+        all.remove();
+        unwrittenBytes.addAndGet(-value.length());
+      }
+    }
+  }
+
   /// Moves the values of a state out of sparse files. It waits for the disk, and only the thread
   /// that saves snapshots calls it.
   ///
-  /// @param round the round in which the state was taken ([ValueFiles#beginRound])
   /// @param isThorough whether a file counts as sparse if it has any unused byte
   /// @return the files that have values of the state afterwards
-  public SortedSet<Integer> clean(StateMachine.State state, long round, boolean isThorough) {
-    List<DiskValue> live = new ArrayList<>();
+  public SortedSet<Integer> clean(StateMachine.State state, Round round, boolean isThorough) {
+    return cleaner.clean(valuesOf(state), round.number, isThorough);
+  }
+
+  private List<DiskValue> valuesOf(StateMachine.State state) {
+    List<DiskValue> all = new ArrayList<>();
     if (isUsed) {
-      state.forEachLargeValue(value -> live.add((DiskValue) value));
+      state.forEachLargeValue(value -> all.add((DiskValue) value));
     }
-    return cleaner.clean(live, round, isThorough);
+    return all;
   }
 
   /// Returns once all written values survive a crash.
@@ -220,8 +278,8 @@ public final class ValueStore implements Values, AutoCloseable {
   }
 
   /// Begins new files, so that the current ones can be cleaned. It waits for the disk.
-  public void completeFiles() throws NoRoomException {
-    write();
+  public void completeFiles() {
+    writePlanned();
     writer.completeFile();
     cleaner.writer().completeFile();
   }

@@ -43,7 +43,7 @@ final class LargeReads {
   }
 
   private static boolean mayBeLarge(KeyRange keys, KeyTree pairs) {
-    return !keys.isSingleKey()
-        || (pairs.get(keys.start()) instanceof KeyValue pair && pair.isLarge());
+    KeyValue pair = pairs.get(keys.start());
+    return !keys.isSingleKey() || (pair != null && pair.isLarge());
   }
 }

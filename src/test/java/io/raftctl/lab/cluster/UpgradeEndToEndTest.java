@@ -158,12 +158,9 @@ class UpgradeEndToEndTest {
     assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
     NodeProcess last = cluster.nodes().getLast();
     Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
-    if (release == ReleasedJar.RELEASE_0_4) {
-      assertThat(startsWithOldRelease(last)).as("no format is newer than those of 0.4.0").isTrue();
-    } else {
-      Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
-      assertThat(Files.readString(last.log())).contains("upgrade this node");
-    }
+
+    Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
+    assertThat(Files.readString(last.log())).contains("upgrade this node");
   }
 
   /// Old nodes forward to a new leader, or new nodes to an old one. The second put travels in a

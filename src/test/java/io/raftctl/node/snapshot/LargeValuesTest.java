@@ -79,6 +79,22 @@ class LargeValuesTest {
   }
 
   @Test
+  void fullDiskIsFreedOfCompactedValues() {
+    node.disk.limit(node.disk.used() + 20L * VALUE_BYTES);
+    for (int put = 100; put < 150; put++) {
+      node.put("key", put);
+      node.compact();
+    }
+    node.pass();
+    assertThat(node.values.isDiskFull()).isTrue();
+
+    node.snapshot();
+
+    assertThat(node.values.isDiskFull()).isFalse();
+    assertThat(restarted(node).get("key").value()).isEqualTo(ValueNode.value(149));
+  }
+
+  @Test
   void filesStayWithinTwiceTheirValuesAndTwoSnapshotIntervals() {
     fill(node, 400, 100);
     RandomGenerator random = new SplittableRandom(1);
