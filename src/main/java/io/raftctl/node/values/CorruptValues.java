@@ -47,7 +47,7 @@ public final class CorruptValues {
     boolean isFirst = places.isEmpty();
     if (places.add(corrupt.place())) {
       if (isFirst) {
-        environment.log().warn(corrupt.getMessage());
+        environment.log().warn(String.valueOf(corrupt.getMessage()));
       }
       environment.foundCorrupt().run();
     }

@@ -254,7 +254,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /// @param failure the reason why the piece could not be filled, or null
     private void send(ByteBuf piece, @Nullable Throwable failure, ChannelPromise written) {
       if (failure == null && !isReleased) {
-        PromiseNotifier.cascade(stream.writeMessagePiece(piece), written);
+        var _ = PromiseNotifier.cascade(stream.writeMessagePiece(piece), written);
       } else {
         piece.release();
         written.tryFailure(failure == null ? new CancellationException() : failure);

@@ -105,7 +105,14 @@ public final class GuardedService {
           && MessageParts.exceed(PARTS_MAX, bytes, prototype.getDescriptorForType())) {
         return new Unreadable("it has more than " + PARTS_MAX + " parts");
       }
-      return known.parse(new ByteArrayInputStream(bytes));
+      return known.parse(new MessageBytes(bytes));
+    }
+  }
+
+  /// gRPC parses a stream of a known length from one array, and any other one in small pieces.
+  private static final class MessageBytes extends ByteArrayInputStream implements KnownLength {
+    MessageBytes(byte[] bytes) {
+      super(bytes);
     }
   }
 

@@ -50,6 +50,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(900)
 @EndToEnd
 class UpgradeEndToEndTest {
+  /// It moves from the heap of an old node into a value file.
+  private static final String LARGE_VALUE = "value".repeat(200);
+
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final List<String> ALL = List.of("1", "2", "3");
   private static final List<String> HOSTS = List.of(Ports.HOST);
@@ -110,7 +113,7 @@ class UpgradeEndToEndTest {
     start(release);
     Endpoints endpoints = Endpoints.parse(String.join(",", cluster.endpoints()), "the test");
     ClusterClient client = new ClusterClient(endpoints, WAIT, new ClientSession());
-    assertThat(client.submit("put old value")).isInstanceOf(Outcome.Done.class);
+    assertThat(client.submit("put old " + LARGE_VALUE)).isInstanceOf(Outcome.Done.class);
     StoreClient store = new StoreClient(client);
     Candidate holder =
         release == ReleasedJar.RELEASE_0_1
@@ -147,7 +150,7 @@ class UpgradeEndToEndTest {
     Observation view = cluster.await(seen -> seen.converged(cluster.ids()), WAIT);
     assertThat(view.converged(cluster.ids())).isTrue();
     counted.requireAcknowledged(cluster.nodes(), client);
-    assertThat(client.read("get old").reply()).isEqualTo("value");
+    assertThat(client.read("get old").reply()).isEqualTo(LARGE_VALUE);
     if (holder != null) {
       try (holder) {
         assertThat(holder.awaitVictory(WAIT)).as("the lock has its key and its lease").isTrue();
