@@ -51,6 +51,12 @@ public final class SnapshotSaver {
   /// Bytes of entries applied since the last snapshot was taken.
   private long bytes;
 
+  /// The newest snapshot and its two sizes, so that not every turn looks them up.
+  private @Nullable Snapshot measured;
+
+  private long wholeBytes;
+  private long fileBytes;
+
   private int ticks;
   private boolean isUpkeepDue;
   private volatile boolean saving;
@@ -138,10 +144,13 @@ public final class SnapshotSaver {
     if (bytes < storage.snapshotBytes() || held.isEmpty()) {
       return bytes >= storage.snapshotBytes();
     }
-    Snapshot last = held.getLast();
-    return bytes >= store.wholeBytes(last)
-        || (bytes >= LOG_BYTES_PER_CHECKPOINT_BYTE * store.fileBytes(last)
-            && !isPeerCatchingUp.getAsBoolean());
+    if (!held.getLast().equals(measured)) {
+      measured = held.getLast();
+      wholeBytes = store.wholeBytes(measured);
+      fileBytes = store.fileBytes(measured);
+    }
+    return bytes >= wholeBytes
+        || (bytes >= LOG_BYTES_PER_CHECKPOINT_BYTE * fileBytes && !isPeerCatchingUp.getAsBoolean());
   }
 
   /// Counts a tick, and repeats a request that failed a while ago.

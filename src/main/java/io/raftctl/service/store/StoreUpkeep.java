@@ -18,10 +18,9 @@ public final class StoreUpkeep {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// The share of the heap that keys and history may take, by their estimate. It is below the share
-  /// at which a leader refuses writes. The history counts twice, because a snapshot that is being
-  /// written keeps the old one in memory.
-  private static final int HEAP_PERCENT_MAX = 50;
+  /// The share of the heap that keys and history may take. It is below the share at which a leader
+  /// refuses writes.
+  private static final int HEAP_PERCENT_MAX = 55;
 
   /// A smaller history is not worth a compaction.
   private static final int HISTORY_PERCENT_MIN = 5;
@@ -63,8 +62,7 @@ public final class StoreUpkeep {
     }
     // As in etcd, only an operator makes room under the quota.
     boolean isShort =
-        keys.heapBytes() + keys.historyHeapBytes() > share(HEAP_PERCENT_MAX)
-            || (status.memoryFull() && !isAtQuota);
+        keys.heapBytes() > share(HEAP_PERCENT_MAX) || (status.memoryFull() && !isAtQuota);
     if (limits.historyBytes > 0
         && isShort
         && keys.historyHeapBytes() > share(HISTORY_PERCENT_MIN)) {

@@ -85,7 +85,7 @@ class StoreUpkeepTest implements NodeStore {
 
   @Test
   void shortMemoryCompactsHalfOfTheHistory() {
-    update(100, ALL, 40_000_000);
+    update(100, ALL, 20_000_000);
     assertThat(keysOrNone().historyBytes()).isBetween(4_000_000L, 10_000_000L);
     assertThat(log).hasSizeBetween(7, 10);
     assertThat(log.getLast()).contains("compacted to revision " + keysOrNone().compactedRevision());
