@@ -12,7 +12,9 @@ import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -117,6 +119,7 @@ class LargeDataEndToEndTest {
     Await.until("node 3 has caught up", () -> http(3, "/kv/k3999").equals(value(3999)));
     assertThat(shell.log("3")).contains("received the snapshot");
     assertThat(http(3, "/kv/k?prefix").lines()).hasSize(KEYS);
+    assertLongReplyLeavesMemoryForOthers();
 
     assertThat(http(3, "/v3/maintenance/defragment", "{}")).isNotEmpty();
     third.destroyForcibly().waitFor();
@@ -130,6 +133,15 @@ class LargeDataEndToEndTest {
     Await.until("node 3 has deleted the keys", () -> http(3, "/kv/k7").isEmpty());
     assertThat(http(3, "/v3/maintenance/defragment", "{}")).isNotEmpty();
     assertThat(valueFiles(3)).isEmpty();
+  }
+
+  private void assertLongReplyLeavesMemoryForOthers() throws IOException {
+    URL all = URI.create("http://" + addresses.get(2) + "/kv/k?prefix").toURL();
+    try (InputStream unfinished = all.openStream()) {
+      assertThat(unfinished.read()).isEqualTo('{');
+      assertThat(http(3, "/kv/k399?prefix").lines()).hasSize(11);
+      assertThat(new String(unfinished.readAllBytes(), UTF_8).lines()).hasSize(KEYS);
+    }
   }
 
   private void corruptValueOfNode3() throws IOException {

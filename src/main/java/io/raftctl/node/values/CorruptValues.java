@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +23,10 @@ public final class CorruptValues {
   private final ValueFiles files;
   private final ValueStore.Environment environment;
   private final NavigableSet<ValuePlace> places = new ConcurrentSkipListSet<>();
+
+  /// The files whose other values were read since their first corrupt one was found.
+  private final Set<Integer> checkedFiles = new ConcurrentSkipListSet<>();
+
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong repaired = new AtomicLong();
 
@@ -65,6 +70,23 @@ public final class CorruptValues {
   /// See [Values#repairs].
   long changes() {
     return changes.get();
+  }
+
+  /// Reads the values that share a file with a corrupt one, once. If the file is lost, they can
+  /// then be repaired together, instead of one at a time whenever a command waits for it.
+  public void checkNeighbours(KeySpace keys) {
+    Set<Integer> affected = new TreeSet<>();
+    places.forEach(place -> affected.add(place.file()));
+    checkedFiles.retainAll(affected);
+    affected.removeAll(checkedFiles);
+    if (checkedFiles.addAll(affected)) {
+      keys.forEachLargeValue(
+          value -> {
+            if (value instanceof DiskValue stored && affected.contains(stored.file())) {
+              stored.check();
+            }
+          });
+    }
   }
 
   /// The pairs with corrupt values in the newest state. Other corrupt values are forgotten. It

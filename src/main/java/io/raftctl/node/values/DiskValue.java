@@ -1,6 +1,7 @@
 package io.raftctl.node.values;
 
 import io.raftctl.statemachine.LargeValue;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueReader;
 import java.io.ByteArrayInputStream;
@@ -71,6 +72,15 @@ final class DiskValue implements LargeValue {
   public InputStream open() {
     byte[] content = unwritten;
     return content != null ? new ByteArrayInputStream(content) : fromFile(ValueReader::open);
+  }
+
+  /// Reads the value only to request its repair if it is corrupt.
+  void check() {
+    try {
+      var _ = open();
+    } catch (UnreadableValueException e) {
+      // The failed read has done that, unless the value is no longer needed.
+    }
   }
 
   @FunctionalInterface

@@ -1,6 +1,5 @@
 package io.raftctl.node.values;
 
-import io.raftctl.statemachine.UnreadableValueException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -42,11 +41,7 @@ final class ValueScrubber {
     for (long bytes = 0; bytes < STEP_BYTES && !unread.isEmpty(); ) {
       DiskValue value = unread.remove();
       bytes += value.length();
-      try {
-        var _ = value.open();
-      } catch (UnreadableValueException e) {
-        // The failed read has requested the repair, unless the value is no longer needed.
-      }
+      value.check();
     }
     unread = unread.isEmpty() ? new ArrayDeque<>() : unread; // A deque never shrinks.
     isIdle = true;

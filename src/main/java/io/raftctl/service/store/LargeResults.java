@@ -3,6 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.node.Node;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.service.Caller;
+import io.raftctl.service.budget.Share;
 import io.raftctl.store.request.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -15,6 +16,10 @@ final class LargeResults {
 
   /// The values of a longer result are read one by one while its reply is sent.
   private static final int LOADED_BYTES_MAX = 4 << 20;
+
+  /// A loaded result takes at most this part of the memory for reads, because a slow client holds
+  /// it for long.
+  private static final int LOADED_SHARE_DIVISOR = 4;
 
   private final Node node;
   private final Executor atLength;
@@ -36,10 +41,14 @@ final class LargeResults {
       return CompletableFuture.supplyAsync(result::loaded, atLength);
     }
     keepValues(caller);
+    long share = caller.memory().account().limit(Share.READS) / LOADED_SHARE_DIVISOR;
+    // Some APIs send the value of a single key as a whole.
+    boolean isOneKey = result instanceof Result.Range range && range.pairs().size() == 1;
+    boolean loads = isOneKey || bytes <= Math.min(LOADED_BYTES_MAX, share);
     return caller
         .memory()
-        .awaitRead(listBytes + Math.min(bytes, LOADED_BYTES_MAX))
-        .thenApplyAsync(_ -> bytes > LOADED_BYTES_MAX ? result : result.loaded(), atLength);
+        .awaitRead(listBytes + (loads ? bytes : 0))
+        .thenApplyAsync(_ -> loads ? result.loaded() : result, atLength);
   }
 
   /// Keeps the values of the current state on the disk until the caller's request has ended, even

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// Fetches the values that are corrupt on this node's disk from its peers.
 ///
@@ -38,10 +39,13 @@ import java.util.stream.LongStream;
 final class ValueRepair {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// The pause after a round without success. It doubles up to the maximum.
+  /// The pause after a pass over all corrupt values without success. It doubles up to the maximum.
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
 
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
+
+  /// Peers that are starting answer soon, so the operator is warned only from this pause on.
+  private static final Duration WARNING_PAUSE = Duration.ofSeconds(3);
 
   /// The limits of one round, whose values are requested at the same time.
   private static final int ROUND_VALUES_MAX = 128;
@@ -59,8 +63,14 @@ final class ValueRepair {
   private Duration pause = PAUSE_MIN;
   private String lastWarning = "";
 
-  /// Later rounds take other values, so that those without a copy do not block the rest.
+  /// The values that this pass could not repair. The next round takes those after them.
   private int skipped;
+
+  /// A value of this pass that a peer has compacted, and one that no peer has sent; or null.
+  private @Nullable KeyValue compacted;
+
+  private @Nullable KeyValue missing;
+  private boolean hasRepaired;
 
   /// In the order of their priority.
   private enum Outcome {
@@ -99,7 +109,12 @@ final class ValueRepair {
     if (node.halted() != null) {
       return;
     }
+    corrupt().checkNeighbours(keys());
     List<KeyValue> wanted = next(corrupt().in(this::keys));
+    if (wanted.isEmpty()) {
+      endPass();
+      return;
+    }
     List<CompletableFuture<Outcome>> outcomes = wanted.stream().map(this::repair).toList();
     var _ =
         CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
@@ -107,10 +122,10 @@ final class ValueRepair {
   }
 
   private List<KeyValue> next(List<KeyValue> all) {
-    skipped = skipped < all.size() ? skipped : 0;
+
     List<KeyValue> taken = new ArrayList<>();
     long bytes = 0;
-    for (KeyValue pair : all.subList(skipped, Math.min(all.size(), skipped + ROUND_VALUES_MAX))) {
+    for (KeyValue pair : all.stream().skip(skipped).limit(ROUND_VALUES_MAX).toList()) {
       if (bytes < ROUND_BYTES_MAX) {
         taken.add(pair);
         bytes += pair.valueLength();
@@ -179,29 +194,40 @@ final class ValueRepair {
         : Outcome.FAILED;
   }
 
-  private void ended(List<KeyValue> wanted, List<CompletableFuture<Outcome>> results) {
-    List<Outcome> outcomes = results.stream().map(CompletableFuture::join).toList();
-    int repaired = Collections.frequency(outcomes, Outcome.REPAIRED);
-    skipped += outcomes.size() - repaired;
-    if (repaired > 0) {
-      log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
-    }
+  private void ended(List<KeyValue> wanted, List<CompletableFuture<Outcome>> outcomes) {
+    int repaired = 0;
     for (int at = 0; at < wanted.size(); at++) {
-      if (outcomes.get(at) == Outcome.COMPACTED && store.needsCorruptValue() && repaired == 0) {
-        Objects.requireNonNull(node.saver()).abandonState(lost(wanted.get(at)));
-        return;
+      switch (outcomes.get(at).join()) {
+        case REPAIRED -> repaired++;
+        case COMPACTED -> compacted = wanted.get(at);
+        case FAILED -> missing = wanted.get(at);
       }
     }
-    if (repaired == 0 && !wanted.isEmpty()) {
-      warn(
-          "no peer has sent an intact copy of the value of %s; see docs/operate/repair.md"
-              .formatted(name(wanted.getFirst())));
+    skipped += wanted.size() - repaired;
+    if (repaired > 0) {
+      hasRepaired = true;
+      log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
     }
-    planNextRound(repaired > 0 || wanted.isEmpty());
+    round();
   }
 
-  private void planNextRound(boolean hasSucceeded) {
-    pause = hasSucceeded ? PAUSE_MIN : Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
+  /// Called when each corrupt value was requested once.
+  private void endPass() {
+    if (!hasRepaired && compacted != null && store.needsCorruptValue()) {
+      Objects.requireNonNull(node.saver()).abandonState(lost(compacted));
+      return;
+    }
+    if (missing != null && pause.compareTo(WARNING_PAUSE) >= 0) {
+      warn(
+          "no peer has sent an intact copy of the value of %s; see docs/operate/repair.md"
+              .formatted(name(missing)));
+    }
+    boolean hasFailed = skipped > 0 && !hasRepaired;
+    pause = hasFailed ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MIN;
+    skipped = 0;
+    compacted = null;
+    missing = null;
+    hasRepaired = false;
     background.after(
         pause,
         () -> {

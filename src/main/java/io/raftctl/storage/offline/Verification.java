@@ -10,6 +10,7 @@ import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.values.CorruptValueException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,6 +148,10 @@ public final class Verification {
           SnapshotStore.inspect(disk, owner.cluster(), name, SnapshotReader::verify).value();
       snapshotIndex = Math.max(snapshotIndex, found.last().index());
     } catch (IOException e) {
+      if (e.getCause() instanceof CorruptValueException) {
+        // A node starts from this snapshot, and repairs the value.
+        snapshotIndex = Math.max(snapshotIndex, SnapshotStore.index(name));
+      }
       if (disk.list().contains(name)) {
         throw e;
       }

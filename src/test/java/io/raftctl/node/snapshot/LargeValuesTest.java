@@ -254,6 +254,17 @@ class LargeValuesTest {
   }
 
   @Test
+  void oneCorruptValueRevealsTheOthersOfItsFile() {
+    fill(node, 5, 100);
+    node.disk.rot("values-00000001", new byte[0]);
+    assertThatThrownBy(node.get("key 2")::value).isInstanceOf(UnreadableValueException.class);
+
+    node.values.corrupt().checkNeighbours(node.space());
+
+    assertThat(node.values.corrupt().in(node::space)).hasSize(5);
+  }
+
+  @Test
   void corruptValueIsFoundByAVerificationOfTheDirectory() throws IOException {
     fill(node, 5, 100);
     node.snapshot();
@@ -265,6 +276,7 @@ class LargeValuesTest {
         .singleElement()
         .asString()
         .startsWith("disk/values-00000001, byte 240: the checksum of a value does not match");
+    assertThat(Verification.of(node.disk, false).snapshotIndex()).isEqualTo(node.index());
   }
 
   /// Any read of a value by the loop would fail.
