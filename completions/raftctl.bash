@@ -3226,7 +3226,7 @@ function _picocli_raftctl_bench() {
       return
       ;;
   esac
-  local BENCHMARK_pos_param_args=("load" "start" "failover" "idle" "command") # 0-0 values
+  local BENCHMARK_pos_param_args=("load" "start" "failover" "size" "idle" "command") # 0-0 values
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
