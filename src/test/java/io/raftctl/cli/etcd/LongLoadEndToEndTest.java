@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three members with 2 GB of data and 512 MB of memory each, for an hour, with a kill every two
+/// Three members with 2 GB of data and 512 MB of memory each, for an hour, with a kill every few
 /// minutes. `-Dload.minutes` and `-Dload.megabytes` change that. It needs root and cgroups.
 @EndToEnd
 @Soak
@@ -48,6 +49,7 @@ class LongLoadEndToEndTest {
   private static final int WRITERS = 32;
 
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(64);
+  private static final int WRITES_PER_MINUTE = 30_000;
 
   /// The figures of docs/operate/capacity.md, and the data once more for a received snapshot.
   private static final long DISK_BYTES_MAX = 4 * DATA_BYTES + (500 << 20);
@@ -90,10 +92,10 @@ class LongLoadEndToEndTest {
       clients.beginWatchAtLastWrite();
       List<Future<?>> writes = startLoad(clients);
 
-      for (int minute = 1; minute <= MINUTES; minute++) {
-        passMinute(members, minute);
-        assertThat(failures).isEmpty();
-        checkResources(members, "minute " + minute + ", revision " + clients.revision());
+      Instant end = Instant.now().plus(Duration.ofMinutes(MINUTES));
+      for (int round = 1; Instant.now().isBefore(end); round++) {
+        runRound(members, clients, round);
+        checkResources(members, "round " + round + ", revision " + clients.revision());
       }
 
       writes.forEach(it -> it.cancel(false));
@@ -171,16 +173,22 @@ class LongLoadEndToEndTest {
     return threads.scheduleWithFixedDelay(checked, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /// Every second minute kills a member. Every tenth minute, it stays down for so long that it
-  /// needs a snapshot.
-  private void passMinute(EtcdMembers members, int minute) throws Exception {
-    int victim = 1 + minute / 2 % 3;
-    if (minute % 2 == 0) {
-      members.kill(victim);
-      Thread.sleep(Duration.ofSeconds(minute % 10 == 4 ? 180 : 5)); // The length of the fault.
-      launch(members, victim);
-    }
-    Thread.sleep(Duration.ofMinutes(1)); // The length of the load.
+  /// Kills a member. In every fourth round, it misses so many writes that it needs a snapshot.
+  private void runRound(EtcdMembers members, SteadyClients clients, int round) throws Exception {
+    int victim = 1 + round % 3;
+    members.kill(victim);
+    awaitWrites(clients, round % 4 == 2 ? 3 * WRITES_PER_MINUTE : WRITES_PER_MINUTE / 10);
+    launch(members, victim);
+    awaitWrites(clients, 3 * WRITES_PER_MINUTE / 2);
+  }
+
+  private void awaitWrites(SteadyClients clients, int count) {
+    long wanted = clients.revision() + count;
+    Await.until(
+        "the clients have written revision " + wanted,
+        Duration.ofMinutes(15),
+        () -> clients.revision() >= wanted || !failures.isEmpty());
+    assertThat(failures).isEmpty();
   }
 
   private void checkResources(EtcdMembers members, String when) throws Exception {
