@@ -10,7 +10,7 @@ import io.raftctl.storage.DataDirectory.Identity;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
-import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,10 +73,10 @@ final class DirectoryLog implements LogSource {
   /// knew to be committed.
   @Override
   public long committedIndex() throws IOException {
-    List<String> snapshots = SnapshotStore.names(disk);
+    List<String> snapshots = SnapshotNames.names(disk);
     long committed = log.terms().base().index();
     if (!snapshots.isEmpty()) {
-      committed = Math.max(committed, SnapshotStore.index(snapshots.getLast()));
+      committed = Math.max(committed, SnapshotNames.index(snapshots.getLast()));
     }
     Inspection.Walk walk = log.walk(1);
     for (Inspection.Found it = walk.next(); it != null; it = walk.next()) {

@@ -17,6 +17,7 @@ import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.Closeable;
@@ -258,7 +259,7 @@ public final class Survivor implements Closeable {
   /// Finds the newest intact snapshot that reaches the log.
   private void findSnapshot() throws IOException {
     String why = "it is missing";
-    for (String name : SnapshotStore.names(disk).reversed()) {
+    for (String name : SnapshotNames.names(disk).reversed()) {
       try {
         EntryId last =
             SnapshotStore.inspect(disk, identity.cluster(), name, SnapshotReader::verify)

@@ -8,6 +8,7 @@ import io.raftctl.storage.Disk;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.storage.values.CorruptValueException;
@@ -124,7 +125,7 @@ public final class Verification {
   }
 
   private void checkSnapshots(Identity owner) throws IOException {
-    for (String name : SnapshotStore.names(disk)) {
+    for (String name : SnapshotNames.names(disk)) {
       guarded(() -> checkSnapshot(owner, name));
     }
     for (String name : disk.list()) {
@@ -150,7 +151,7 @@ public final class Verification {
     } catch (IOException e) {
       if (e.getCause() instanceof CorruptValueException) {
         // A node starts from this snapshot, and repairs the value.
-        snapshotIndex = Math.max(snapshotIndex, SnapshotStore.index(name));
+        snapshotIndex = Math.max(snapshotIndex, SnapshotNames.index(name));
       }
       if (disk.list().contains(name)) {
         throw e;

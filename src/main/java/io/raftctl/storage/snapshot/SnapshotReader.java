@@ -24,7 +24,7 @@ public final class SnapshotReader {
   private long chunks;
   private @Nullable Snapshot snapshot;
 
-  /// The current chunk.
+  /// The current chunk. The next one takes its place.
   private ByteBuffer chunk = ByteBuffer.allocate(0);
 
   private int section = -1;
@@ -165,7 +165,8 @@ public final class SnapshotReader {
     if (length < 0 || length > max) {
       throw new SnapshotDamagedException(name, begin, "the length of a chunk is impossible");
     }
-    byte[] data = bytes(length);
+    byte[] data = chunk.capacity() < length ? new byte[length] : chunk.array();
+    read(data, length);
     crc.reset();
     crc.update(head, 4, head.length - 4);
     crc.update(data, 0, length);
@@ -173,7 +174,7 @@ public final class SnapshotReader {
       throw new SnapshotDamagedException(name, begin, "the checksum of a chunk does not match");
     }
     section = fields.getInt(8);
-    chunk = ByteBuffer.wrap(data);
+    chunk = ByteBuffer.wrap(data, 0, length);
     if (section == SnapshotFormat.END) {
       boolean matches =
           length == SnapshotFormat.TRAILER_DATA
@@ -206,14 +207,18 @@ public final class SnapshotReader {
   }
 
   private byte[] bytes(int length) throws IOException {
+    byte[] bytes = new byte[length];
+    read(bytes, length);
+    return bytes;
+  }
+
+  private void read(byte[] bytes, int length) throws IOException {
     try {
-      byte[] bytes = new byte[length];
       if (source.readNBytes(bytes, 0, length) < length) {
         throw damaged("the file ends too early");
       }
       whole.update(bytes, 0, length);
       position += length;
-      return bytes;
     } catch (SnapshotDamagedException e) {
       throw e;
     } catch (CorruptValueException e) {

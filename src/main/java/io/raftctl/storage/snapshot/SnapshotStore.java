@@ -1,5 +1,8 @@
 package io.raftctl.storage.snapshot;
 
+import static io.raftctl.storage.snapshot.SnapshotNames.TEMPORARY;
+import static io.raftctl.storage.snapshot.SnapshotNames.name;
+
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
@@ -16,14 +19,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshots of a data directory: the newest one, and the one before it in case the newest is
-/// damaged.
-///
-/// ```
-/// snapshot-0000000000001234           the state after all entries up to index 1234
-/// snapshot.tmp                        being written
-/// incoming-1234-5-98765-0a1b2c3d      being received: index, term, length, checksum
-/// snapshot-0000000000001234.damaged   found damaged, kept until the next snapshot
-/// ```
+/// damaged. [SnapshotNames] lists the files.
 ///
 /// A snapshot may be a checkpoint, which refers to value files ([CheckpointFormat]). Its length and
 /// checksum are unknown until a peer needs it ([#identify]).
@@ -46,11 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotStore {
   /// Stands for the term of a part that this node has requested. No leader has this term.
   public static final long REQUESTED = 0;
-
-  private static final String PREFIX = "snapshot-";
-  private static final int INDEX_DIGITS_MAX = 18; // A long holds any number of 18 digits.
-  private static final String TEMPORARY = "snapshot.tmp";
-  private static final String DAMAGED = ".damaged";
 
   private final Disk disk;
   private final String cluster;
@@ -99,7 +90,7 @@ public final class SnapshotStore {
     try {
       SnapshotStore store = new SnapshotStore(disk, cluster);
       for (String name : disk.list()) {
-        if (name.equals(TEMPORARY)) {
+        if (SnapshotNames.isWritten(name)) {
           disk.remove(name);
         } else if (IncomingSnapshot.isName(name)) {
           store.resume(name);
@@ -110,21 +101,6 @@ public final class SnapshotStore {
     } catch (IOException e) {
       throw StorageException.failed(e);
     }
-  }
-
-  /// Whether a file is a snapshot that is being written.
-  public static boolean isWritten(String name) {
-    return name.equals(TEMPORARY);
-  }
-
-  /// Whether a file is a snapshot that is being received.
-  public static boolean isReceived(String name) {
-    return IncomingSnapshot.isName(name);
-  }
-
-  /// The names of all files that are named like a snapshot, in order.
-  public static List<String> names(Disk disk) throws IOException {
-    return disk.list().stream().filter(SnapshotStore::isName).toList();
   }
 
   /// Reads one snapshot of a directory, and changes nothing. A node may be using the directory.
@@ -138,23 +114,6 @@ public final class SnapshotStore {
       store.requireInPlace(name, loaded.snapshot);
       return loaded;
     }
-  }
-
-  static String name(EntryId last) {
-    return String.format("%s%016d", PREFIX, last.index());
-  }
-
-  /// Whether a file is named like a snapshot.
-  public static boolean isName(String name) {
-    return name.startsWith(PREFIX)
-        && name.length() > PREFIX.length()
-        && name.length() <= PREFIX.length() + INDEX_DIGITS_MAX
-        && name.chars().skip(PREFIX.length()).allMatch(c -> c >= '0' && c <= '9');
-  }
-
-  /// The index of the last entry in the snapshot of this name.
-  public static long index(String name) {
-    return Long.parseLong(name, PREFIX.length(), name.length(), 10);
   }
 
   /// The existing snapshots, in the order of their last entries.
@@ -193,8 +152,9 @@ public final class SnapshotStore {
   ///   nothing is changed
   public <T> @Nullable Loaded<T> load(EntryId base, Loader<T> loader) {
     try {
-      List<String> found = checkpoints.find(names(disk));
-      List<String> candidates = names(disk).stream().filter(name -> !found.contains(name)).toList();
+      List<String> found = checkpoints.find(SnapshotNames.names(disk));
+      List<String> candidates =
+          SnapshotNames.names(disk).stream().filter(name -> !found.contains(name)).toList();
       removeLeftoverValues(candidates, found.isEmpty());
       Loaded<T> loaded = null;
       for (String name : candidates.reversed()) {
@@ -235,7 +195,7 @@ public final class SnapshotStore {
     } catch (SnapshotDamagedException e) {
       return;
     }
-    if (areCheckpointsIntact && disk.list().stream().noneMatch(name -> name.endsWith(DAMAGED))) {
+    if (areCheckpointsIntact && disk.list().stream().noneMatch(SnapshotNames::isDamaged)) {
       values.keepOnly(valueFiles(), values.beginRound());
       values.removeUnused();
     }
@@ -370,7 +330,7 @@ public final class SnapshotStore {
   }
 
   private void setAside(String name) throws IOException {
-    disk.rename(name, name + DAMAGED);
+    disk.rename(name, SnapshotNames.damaged(name));
     disk.syncDirectory();
     checkpoints.removed(name);
   }
@@ -446,9 +406,7 @@ public final class SnapshotStore {
       snapshots = List.copyOf(snapshots.subList(count, snapshots.size()));
     }
     List<String> names = new ArrayList<>(old.stream().map(gone -> name(gone.last())).toList());
-    disk.list().stream()
-        .filter(name -> name.startsWith(PREFIX) && name.endsWith(DAMAGED))
-        .forEach(names::add);
+    disk.list().stream().filter(SnapshotNames::isDamaged).forEach(names::add);
     for (String name : names) {
       disk.remove(name);
     }
@@ -520,7 +478,8 @@ public final class SnapshotStore {
   }
 
   private <T> Loaded<T> read(InputStream input, String name, Loader<T> loader) throws IOException {
-    SnapshotReader reader = new SnapshotReader(input, disk + "/" + name, isName(name));
+    SnapshotReader reader =
+        new SnapshotReader(input, disk + "/" + name, SnapshotNames.isName(name));
     requireOwn(reader);
     T value = loader.load(reader);
     Snapshot read = reader.snapshot();
@@ -538,7 +497,7 @@ public final class SnapshotStore {
 
   /// A copy of an old snapshot under a later name would hide the newest one.
   private void requireInPlace(String name, Snapshot found) throws SnapshotDamagedException {
-    if (found.last().index() != index(name)) {
+    if (found.last().index() != SnapshotNames.index(name)) {
       throw new SnapshotDamagedException(disk + "/" + name, 0, "another snapshot is in its place");
     }
   }

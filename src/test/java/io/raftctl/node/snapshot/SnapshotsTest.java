@@ -23,6 +23,7 @@ import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.store.KeyValueStore;
 import java.io.IOException;
@@ -97,7 +98,7 @@ class SnapshotsTest {
 
     List<String> files() {
       return disk.contents().stream()
-          .filter(name -> name.startsWith("snapshot") || SnapshotStore.isReceived(name))
+          .filter(name -> name.startsWith("snapshot") || SnapshotNames.isReceived(name))
           .toList();
     }
 
@@ -219,7 +220,7 @@ class SnapshotsTest {
     node.receive(snapshot, leader.store.read(snapshot, 0, 100));
     node.snapshots.saver().want();
     node.applied(8);
-    assertThat(node.files()).hasSize(2).anyMatch(SnapshotStore::isReceived);
+    assertThat(node.files()).hasSize(2).anyMatch(SnapshotNames::isReceived);
     node.snapshots.saver().want();
     node.applied(9);
     assertThat(node.files())

@@ -13,7 +13,7 @@ import io.raftctl.storage.PassingDisk;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
-import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ final class DirectoryInUseTest {
         new PassingDisk(disk) {
           @Override
           public File open(String name) throws IOException {
-            if (SnapshotStore.isName(name)) {
+            if (SnapshotNames.isName(name)) {
               disk.lose(name);
             }
             return super.open(name);

@@ -57,7 +57,7 @@ class RestoreTest {
     assertUnfinished();
     restore("new", whole);
     assertThat(DataDirectory.identity(target).cluster()).isEqualTo("new");
-    assertThat(SnapshotStore.names(target)).hasSize(1);
+    assertThat(SnapshotNames.names(target)).hasSize(1);
   }
 
   /// Release 0.2.0 knows only version 2, and would start without raising the revision.

@@ -116,10 +116,10 @@ final class SnapshotStoreTest {
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
     save(store, 10);
     save(store, 20);
-    rot(SnapshotStore.name(at(20)));
+    rot(SnapshotNames.name(at(20)));
     assertThat(start(disk, 10)).isEqualTo(10);
     assertThat(disk.contents()).contains("snapshot-0000000000000020.damaged");
-    rot(SnapshotStore.name(at(10)));
+    rot(SnapshotNames.name(at(10)));
     assertThat(start(disk, 0)).isZero();
   }
 
@@ -137,7 +137,7 @@ final class SnapshotStoreTest {
               @Override
               public int read(ByteBuffer target, long position) throws IOException {
                 boolean end = position + target.remaining() == size();
-                if (end && name.equals(SnapshotStore.name(at(10)))) {
+                if (end && name.equals(SnapshotNames.name(at(10)))) {
                   throw new IOException("Input/output error");
                 }
                 return super.read(target, position);
@@ -156,7 +156,7 @@ final class SnapshotStoreTest {
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
     save(store, 10);
     save(store, 20);
-    rot(SnapshotStore.name(at(20)));
+    rot(SnapshotNames.name(at(20)));
     SnapshotStore again = SnapshotStore.open(disk, CLUSTER);
     assertThat(again.load(at(10), SnapshotStoreTest::load)).isNotNull();
     assertThat(again.skippedDamaged()).containsExactly("snapshot-0000000000000020");
@@ -167,7 +167,7 @@ final class SnapshotStoreTest {
     SnapshotStore before = SnapshotStore.open(disk, CLUSTER);
     save(before, 10);
     save(before, 20);
-    rot(SnapshotStore.name(at(20)));
+    rot(SnapshotNames.name(at(20)));
     SimulatedDisk found = disk.copy(new SplittableRandom(2));
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
     assertThat(store.load(at(15), SnapshotStoreTest::load)).isNull();
@@ -193,7 +193,7 @@ final class SnapshotStoreTest {
   private static void receive(SnapshotStore store, long index) throws IOException {
     SimulatedDisk peer = new SimulatedDisk("peer", new SplittableRandom(3));
     Snapshot snapshot = save(SnapshotStore.open(peer, CLUSTER), index);
-    store.receive(1, snapshot, 0, peer.contents(SnapshotStore.name(at(index))));
+    store.receive(1, snapshot, 0, peer.contents(SnapshotNames.name(at(index))));
     store.finish(snapshot, SnapshotStoreTest::load);
   }
 
@@ -201,9 +201,9 @@ final class SnapshotStoreTest {
   void crashDuringAReplacementLeavesTheNewSnapshotOrNone() throws IOException {
     SimulatedDisk lost = new SimulatedDisk("disk", new SplittableRandom(1));
     save(SnapshotStore.open(lost, CLUSTER), 20);
-    byte[] rotten = lost.contents(SnapshotStore.name(at(20)));
+    byte[] rotten = lost.contents(SnapshotNames.name(at(20)));
     rotten[rotten.length / 2] ^= 1;
-    lost.rot(SnapshotStore.name(at(20)), rotten);
+    lost.rot(SnapshotNames.name(at(20)), rotten);
     for (long index = 20; index <= 21; index++) {
       boolean crashed = true;
       for (long operation = 1; crashed; operation++) {
@@ -230,25 +230,25 @@ final class SnapshotStoreTest {
   void anyChangedOrMissingByteIsDetected() throws IOException {
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
     Snapshot snapshot = store.save(at(5), new byte[] {1}, w -> write(w, "state".getBytes(UTF_8)));
-    byte[] bytes = disk.contents(SnapshotStore.name(at(5)));
+    byte[] bytes = disk.contents(SnapshotNames.name(at(5)));
     for (int at = 0; at < bytes.length; at++) {
       byte[] flipped = bytes.clone();
       flipped[at] ^= 4;
-      disk.rot(SnapshotStore.name(at(5)), flipped);
+      disk.rot(SnapshotNames.name(at(5)), flipped);
       assertThatThrownBy(() -> store.verify(snapshot))
           .as("byte %d", at)
           .isInstanceOf(SnapshotDamagedException.class);
-      disk.rot(SnapshotStore.name(at(5)), Arrays.copyOf(bytes, at));
+      disk.rot(SnapshotNames.name(at(5)), Arrays.copyOf(bytes, at));
       assertThatThrownBy(() -> store.verify(snapshot)).isInstanceOf(SnapshotDamagedException.class);
     }
-    disk.rot(SnapshotStore.name(at(5)), Arrays.copyOf(bytes, bytes.length + 1));
+    disk.rot(SnapshotNames.name(at(5)), Arrays.copyOf(bytes, bytes.length + 1));
     assertThatThrownBy(() -> store.verify(snapshot)).hasMessageContaining("after its end");
   }
 
   @Test
   void foreignSnapshotsAreRefusedAndKept() throws IOException {
     save(SnapshotStore.open(disk, CLUSTER), 10);
-    String name = SnapshotStore.name(at(10));
+    String name = SnapshotNames.name(at(10));
     assertThatThrownBy(
             () -> SnapshotStore.open(disk, "other").load(EntryId.NONE, SnapshotStoreTest::load))
         .isInstanceOf(StorageException.class)
@@ -272,7 +272,7 @@ final class SnapshotStoreTest {
     save(store, 10);
     disk.limit(state(10).length + 10_000);
     assertThatThrownBy(() -> save(store, 20)).hasMessageContaining("No space left");
-    assertThat(disk.contents()).containsExactly(SnapshotStore.name(at(10)));
+    assertThat(disk.contents()).containsExactly(SnapshotNames.name(at(10)));
     disk.limit(Long.MAX_VALUE);
     save(store, 20);
     assertThat(start(disk, 0)).isEqualTo(20);
@@ -286,7 +286,7 @@ final class SnapshotStoreTest {
       store.removeOld();
     }
     assertThat(disk.contents())
-        .containsExactly(SnapshotStore.name(at(40)), SnapshotStore.name(at(50)));
+        .containsExactly(SnapshotNames.name(at(40)), SnapshotNames.name(at(50)));
   }
 
   @Test
@@ -294,7 +294,7 @@ final class SnapshotStoreTest {
     SimulatedDisk leader = new SimulatedDisk("leader", new SplittableRandom(3));
     SnapshotStore source = SnapshotStore.open(leader, CLUSTER);
     Snapshot snapshot = save(source, 10);
-    byte[] bytes = leader.contents(SnapshotStore.name(at(10)));
+    byte[] bytes = leader.contents(SnapshotNames.name(at(10)));
     int half = bytes.length / 2;
 
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
@@ -314,7 +314,7 @@ final class SnapshotStoreTest {
   void chunkAfterAGapIsNotStored() throws IOException {
     SimulatedDisk leader = new SimulatedDisk("leader", new SplittableRandom(3));
     Snapshot snapshot = save(SnapshotStore.open(leader, CLUSTER), 10);
-    byte[] bytes = leader.contents(SnapshotStore.name(at(10)));
+    byte[] bytes = leader.contents(SnapshotNames.name(at(10)));
     int half = bytes.length / 2;
     byte[] rest = Arrays.copyOfRange(bytes, half, bytes.length);
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
@@ -343,7 +343,7 @@ final class SnapshotStoreTest {
   void damagedTransferStartsAgain() throws IOException {
     SimulatedDisk leader = new SimulatedDisk("leader", new SplittableRandom(3));
     Snapshot snapshot = save(SnapshotStore.open(leader, CLUSTER), 10);
-    byte[] bytes = leader.contents(SnapshotStore.name(at(10)));
+    byte[] bytes = leader.contents(SnapshotNames.name(at(10)));
     byte[] damaged = bytes.clone();
     damaged[100] ^= 1;
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
@@ -363,7 +363,7 @@ final class SnapshotStoreTest {
   void dataOfAFailedSyncAreWrittenAgain(boolean restarts) throws IOException {
     SimulatedDisk leader = new SimulatedDisk("leader", new SplittableRandom(3));
     Snapshot snapshot = save(SnapshotStore.open(leader, CLUSTER), 10);
-    byte[] bytes = leader.contents(SnapshotStore.name(at(10)));
+    byte[] bytes = leader.contents(SnapshotNames.name(at(10)));
     for (int seed = 1; seed <= 50; seed++) {
       SimulatedDisk failing = new SimulatedDisk("disk", new SplittableRandom(seed));
       SnapshotStore store = SnapshotStore.open(failing, CLUSTER);
@@ -384,7 +384,7 @@ final class SnapshotStoreTest {
   void leftoverFileDoesNotBlockATransfer() throws IOException {
     SimulatedDisk leader = new SimulatedDisk("leader", new SplittableRandom(3));
     Snapshot snapshot = save(SnapshotStore.open(leader, CLUSTER), 10);
-    byte[] bytes = leader.contents(SnapshotStore.name(at(10)));
+    byte[] bytes = leader.contents(SnapshotNames.name(at(10)));
     byte[] damaged = bytes.clone();
     damaged[100] ^= 1;
     for (byte[] sent : new byte[][] {damaged, bytes}) {
@@ -394,10 +394,10 @@ final class SnapshotStoreTest {
       failing.failAfter(2); // After the sync.
       assertThatThrownBy(() -> store.finish(snapshot, SnapshotStoreTest::load))
           .hasMessageContaining("Input/output error");
-      assertThat(failing.contents()).singleElement().matches(SnapshotStore::isReceived);
+      assertThat(failing.contents()).singleElement().matches(SnapshotNames::isReceived);
       assertThat(store.receive(2, snapshot, 0, bytes)).isEqualTo(bytes.length);
       store.finish(snapshot, SnapshotStoreTest::load);
-      assertThat(failing.contents()).containsExactly(SnapshotStore.name(at(10)));
+      assertThat(failing.contents()).containsExactly(SnapshotNames.name(at(10)));
     }
   }
 
@@ -407,7 +407,7 @@ final class SnapshotStoreTest {
     long largest = 1L << 59;
     Snapshot snapshot = new Snapshot(new EntryId(largest, largest), largest, -1);
     SnapshotStore.open(disk, CLUSTER).receive(largest, snapshot, 0, new byte[] {1});
-    assertThat(disk.contents()).singleElement().matches(SnapshotStore::isReceived);
+    assertThat(disk.contents()).singleElement().matches(SnapshotNames::isReceived);
     assertThat(SnapshotStore.open(disk, CLUSTER).receive(largest, snapshot, 0, new byte[0]))
         .isEqualTo(1);
   }
@@ -424,8 +424,8 @@ final class SnapshotStoreTest {
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
     save(store, 5);
     save(store, 6);
-    String later = SnapshotStore.name(at(6));
-    disk.rot(later, disk.contents(SnapshotStore.name(at(5))));
+    String later = SnapshotNames.name(at(6));
+    disk.rot(later, disk.contents(SnapshotNames.name(at(5))));
     assertThatThrownBy(() -> SnapshotStore.inspect(disk, CLUSTER, later, SnapshotStoreTest::load))
         .hasMessage("disk/" + later + ", byte 0: another snapshot is in its place");
   }
@@ -439,7 +439,7 @@ final class SnapshotStoreTest {
     save(store, 5);
     save(store, 6);
     disk.create("snapshot-0000000000000099").close();
-    disk.rot("snapshot-0000000000000099", disk.contents(SnapshotStore.name(at(5))));
+    disk.rot("snapshot-0000000000000099", disk.contents(SnapshotNames.name(at(5))));
     assertThat(start(disk, 0)).isEqualTo(6);
     assertThat(disk.contents())
         .containsExactly(

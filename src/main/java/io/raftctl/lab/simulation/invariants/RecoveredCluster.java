@@ -19,6 +19,7 @@ import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.offline.Survivor;
 import io.raftctl.storage.snapshot.Restore;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.store.KeyValueStore;
@@ -108,8 +109,8 @@ public final class RecoveredCluster {
     InlineApplier applier =
         new InlineApplier(machine, new PendingRequests(), NodeStorage.Recovered.NOTHING);
     DataDirectory.Identity identity = DataDirectory.identity(disk);
-    for (String name : SnapshotStore.names(disk)) {
-      if (SnapshotStore.index(name) == base.index()) {
+    for (String name : SnapshotNames.names(disk)) {
+      if (SnapshotNames.index(name) == base.index()) {
         applier.restore(
             SnapshotStore.inspect(disk, identity.cluster(), name, AppliedState.loader(machine))
                 .value());

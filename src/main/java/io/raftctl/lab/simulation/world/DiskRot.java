@@ -14,7 +14,7 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.HardStateFile;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
-import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.values.ValueFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +43,7 @@ final class DiskRot {
   /// Damages the newest snapshot if there is an older one: the older one and the log after it still
   /// hold everything.
   void newestSnapshot() {
-    List<String> names = disk.contents().stream().filter(SnapshotStore::isName).toList();
+    List<String> names = disk.contents().stream().filter(SnapshotNames::isName).toList();
     if (names.size() > 1) {
       changeByte(names.getLast());
       world.coverage().reach(Mark.SNAPSHOT_FALLBACK);
@@ -65,8 +65,8 @@ final class DiskRot {
     }
     if (random.nextInt(3) > 0) {
       disk.contents().stream()
-          .filter(SnapshotStore::isName)
-          .filter(name -> SnapshotStore.index(name) >= base.index())
+          .filter(SnapshotNames::isName)
+          .filter(name -> SnapshotNames.index(name) >= base.index())
           .forEach(this::changeByte);
       safety.disk(id).lostSnapshotUpTo(base);
     }

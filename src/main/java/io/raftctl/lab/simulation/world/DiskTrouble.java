@@ -10,7 +10,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
-import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import java.util.List;
 
 /// The temporary faults of one machine's disk: it is full, its operations fail, or it hangs. Also
@@ -105,7 +105,7 @@ public final class DiskTrouble {
         id,
         "the disk of %s takes %d bytes more when a snapshot is %s"
             .formatted(id, bytes, received ? "received" : "written"));
-    disk.limitAt(received ? SnapshotStore::isReceived : SnapshotStore::isWritten, bytes);
+    disk.limitAt(received ? SnapshotNames::isReceived : SnapshotNames::isWritten, bytes);
   }
 
   /// Ends all faults except a hang, which lasts until its planned end or until the node is killed.
@@ -199,7 +199,7 @@ public final class DiskTrouble {
   /// Counts the snapshots for which this disk had no space.
   public void countRefusedSnapshots() {
     Coverage coverage = world.coverage();
-    coverage.reach(Mark.OWN_SNAPSHOT_WITHOUT_ROOM, disk.refused(SnapshotStore::isWritten));
-    coverage.reach(Mark.SENT_SNAPSHOT_WITHOUT_ROOM, disk.refused(SnapshotStore::isReceived));
+    coverage.reach(Mark.OWN_SNAPSHOT_WITHOUT_ROOM, disk.refused(SnapshotNames::isWritten));
+    coverage.reach(Mark.SENT_SNAPSHOT_WITHOUT_ROOM, disk.refused(SnapshotNames::isReceived));
   }
 }

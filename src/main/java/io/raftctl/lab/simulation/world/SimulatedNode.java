@@ -34,6 +34,7 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -148,8 +149,8 @@ public final class SimulatedNode {
   /// other nodes. It stays unidentified if it is corrupt or gone.
   Snapshot identified(Snapshot snapshot) {
     try {
-      for (String name : snapshot.isIdentified() ? List.<String>of() : SnapshotStore.names(disk)) {
-        if (SnapshotStore.index(name) == snapshot.last().index()) {
+      for (String name : snapshot.isIdentified() ? List.<String>of() : SnapshotNames.names(disk)) {
+        if (SnapshotNames.index(name) == snapshot.last().index()) {
           world.coverage().reach(Mark.CHECKPOINT_WRITTEN);
           return SnapshotStore.inspect(disk, CLUSTER, name, SnapshotReader::verify).value();
         }
