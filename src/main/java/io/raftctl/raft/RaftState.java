@@ -115,7 +115,9 @@ final class RaftState {
     this.readNumber = random.nextLong(1L << 52);
     // Before its restart, this node may have just had a message from a leader.
     this.noVoteTicksLeft = hardState.equals(HardState.INITIAL) ? 0 : config.electionTicksMin();
-    this.role = new Role.Follower(null, electionTicks());
+    int timeout = electionTicks();
+    boolean leadsAtOnce = term > 0 && !hardState.lost() && isOnlyVoter();
+    this.role = new Role.Follower(null, leadsAtOnce ? 1 : timeout);
     this.reportedTerms =
         hardState.lost() ? new ReportedTerms(config.id(), random.nextLong(1L << 52), term) : null;
     this.snapshots = List.copyOf(snapshots);
@@ -131,6 +133,13 @@ final class RaftState {
     } else if (log.intactUpTo() < held) {
       cover(snapshots.getLast().last(), base);
     }
+  }
+
+  /// Whether no configuration that this node knows has another voter. Then no other node can lead,
+  /// and a restart need not wait for one.
+  private boolean isOnlyVoter() {
+    return configurations.since(0).stream()
+        .allMatch(it -> List.copyOf(it.allVoters()).equals(List.of(id())));
   }
 
   NodeId id() {

@@ -376,6 +376,23 @@ class RaftRejoinTest {
         .containsExactly(append(1, 2, 2, at(1, 1), "2", 2));
   }
 
+  @Test
+  void onlyVoterLeadsAtOnceAfterARestart() {
+    CoreNode alone = CoreNode.of(1, 1, "1:{1+~2-}");
+    alone.tick(1);
+    assertThat(alone.raft().leads()).isTrue();
+  }
+
+  /// The removed voter may still lead, and may rely on this node's timeout for its lease.
+  @Test
+  void lastVoterWaitsForItsTimeoutWhileItsLogHasAnotherOne() {
+    CoreNode last = CoreNode.of(1, 2, "1:{1,2+~-} 1:{1+~-}");
+    last.tick(1);
+    assertThat(last.raft().leads()).isFalse();
+    last.timeout();
+    assertThat(last.raft().leads()).isTrue();
+  }
+
   /// The number of node 1's request for terms.
   private long question() {
     node.takeSent();
