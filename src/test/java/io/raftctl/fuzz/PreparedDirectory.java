@@ -132,7 +132,7 @@ final class PreparedDirectory {
     PreparedDirectory other = withSnapshots("closed");
     var snapshot = other.snapshots.snapshots().getLast();
     byte[] half = other.snapshots.read(snapshot, 0, (int) snapshot.bytes() / 2);
-    made.snapshots.receive(3, snapshot, 0, half);
+    made.snapshots.receiver().receive(3, snapshot, 0, half);
     made.close();
     return made;
   }

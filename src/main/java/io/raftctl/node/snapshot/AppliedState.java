@@ -68,6 +68,10 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
 
   /// The version of the formats that the cluster could write at `last`.
   public int formats() {
+    return formats(configuration);
+  }
+
+  static int formats(byte[] configuration) {
     return configuration.length == 0
         ? FormatVersion.FIRST
         : ConfigurationFormat.decode(configuration).formats();
@@ -80,8 +84,7 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
 
   /// Reads snapshots or checkpoints, and leaves their large values on the disk.
   static SnapshotStore.Loader<AppliedState> loader(SessionMachine machine, ValueLoader values) {
-    return reader ->
-        read(reader, machine, section -> values.read(section, reader.isCheckpoint(), machine));
+    return reader -> read(reader, machine, section -> values.read(reader, section, machine));
   }
 
   @FunctionalInterface

@@ -7,6 +7,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.NoRoomException;
@@ -15,6 +16,7 @@ import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -72,15 +74,54 @@ public final class ReceivedStates {
     boolean loadsLater =
         awaited != null || (keys != null && keys.heapBytes() > values.options().oldStateBytesMax());
     ValueLoader loader = new ValueLoader(values);
+    Received loaded;
     try {
-      SnapshotStore.Loaded<Received> loaded =
-          store.finish(
-              snapshot, reader -> loadsLater ? verified(reader, loader) : loaded(reader, loader));
-      received.put(snapshot.last().index(), loaded.value());
+      loaded =
+          store
+              .receiver()
+              .load(
+                  reader ->
+                      loadsLater
+                          ? verified(reader, loader)
+                          : loadedInPlace(snapshot, reader, loader));
     } catch (IOException | StorageException e) {
       loader.discard();
       throw e;
     }
+    publish(loaded);
+    received.put(snapshot.last().index(), loaded);
+  }
+
+  private void publish(Received loaded) throws IOException {
+    OptionalInt file = loaded.loader.ownFile();
+    try {
+      if (loaded.state != null && file.isPresent()) {
+        store
+            .receiver()
+            .publishAsValueFile(
+                file.getAsInt(), loaded.configuration, loaded.state::writeCheckpoint);
+      } else {
+        store.receiver().publish();
+      }
+    } catch (NoRoomException e) {
+      loaded.loader.discard();
+      throw e;
+    } catch (IOException e) {
+      loaded.loader.release(); // The checkpoint may have its name already, so its files stay.
+      throw e;
+    }
+  }
+
+  /// The large values stay in the received file if a checkpoint may refer to them, and if the file
+  /// is not too long for a value file.
+  private Received loadedInPlace(Snapshot snapshot, SnapshotReader reader, ValueLoader loader)
+      throws IOException {
+    AppliedState.requireConfiguration(reader);
+    if (AppliedState.formats(reader.header().configuration()) >= FormatVersion.RELEASE_0_5
+        && snapshot.bytes() <= Integer.MAX_VALUE) {
+      loader.leaveValuesInPlace();
+    }
+    return loaded(reader, loader);
   }
 
   private static Received verified(SnapshotReader reader, ValueLoader loader) throws IOException {

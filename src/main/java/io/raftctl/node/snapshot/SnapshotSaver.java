@@ -244,7 +244,7 @@ public final class SnapshotSaver {
     if (job.defragments()) {
       environment.inbox().accept(new Input.CompactLog());
     }
-    if (store.isIncomingOutdated()) {
+    if (store.receiver().isOutdated()) {
       environment.moving().execute(this::removeOutdatedIncoming);
     }
     needed.addAll(store.valueFiles());
@@ -266,7 +266,7 @@ public final class SnapshotSaver {
 
   private void removeOutdatedIncoming() {
     try {
-      store.removeOutdatedIncoming();
+      store.receiver().removeOutdated();
     } catch (IOException e) {
       // The next snapshot or the next start removes it.
     }

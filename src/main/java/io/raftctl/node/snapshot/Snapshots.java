@@ -14,6 +14,7 @@ import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.storage.snapshot.SnapshotReceiver;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.storage.values.CorruptValueException;
 import io.raftctl.transport.Transport;
@@ -169,14 +170,16 @@ public final class Snapshots {
     }
     try {
 
-      if (store.snapshots().contains(snapshot)) {
+      if (store.receiver().has(snapshot)) {
         reportReceived(from, snapshot.last());
         return;
       }
       announce("receiving %s from node %s", snapshot, from);
       long term =
-          message instanceof Message.WithTerm ofLeader ? ofLeader.term() : SnapshotStore.REQUESTED;
-      long stored = store.receive(term, snapshot, chunk.position(), chunk.data());
+          message instanceof Message.WithTerm ofLeader
+              ? ofLeader.term()
+              : SnapshotReceiver.REQUESTED;
+      long stored = store.receiver().receive(term, snapshot, chunk.position(), chunk.data());
       if (stored == snapshot.bytes()) {
         finish(from, snapshot);
       } else if (stored >= 0) {

@@ -5,6 +5,7 @@ import io.raftctl.statemachine.StateInput;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.snapshot.CheckpointInput;
+import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
 import io.raftctl.store.request.FieldFormat;
@@ -12,10 +13,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the large values out of the heap while a snapshot is read. A checkpoint refers to them.
-/// Any other snapshot contains them, and they are copied to new value files.
+/// Any other snapshot contains them, and they are copied to new value files, unless the snapshot's
+/// file becomes a value file itself ([#leaveValuesInPlace]).
 ///
 /// One thread reads. Afterwards any thread calls [#release] or [#discard].
 public final class ValueLoader {
@@ -23,6 +26,10 @@ public final class ValueLoader {
   private final List<Integer> newFiles = new ArrayList<>();
   private final ValueWriter writer;
   private final ValueBatch batch;
+  private boolean leavesValuesInPlace;
+
+  /// The number that the snapshot's file gets as a value file; 0 while no value has remained in it.
+  private int ownFile;
 
   public ValueLoader(ValueStore store) {
     this.store = store;
@@ -30,14 +37,26 @@ public final class ValueLoader {
     this.batch = new ValueBatch(writer, store.options());
   }
 
+  /// Copies only the values that lie in several chunks of the snapshot.
+  public void leaveValuesInPlace() {
+    leavesValuesInPlace = true;
+  }
+
+  /// The number that the snapshot's file must get as a value file, if values have remained in it.
+  public OptionalInt ownFile() {
+    return ownFile == 0 ? OptionalInt.empty() : OptionalInt.of(ownFile);
+  }
+
   /// Reads the section of a snapshot with the state. The copied values are synced afterwards.
   ///
   /// @throws NoRoomException if the disk is too full for them
-  public StateMachine.State read(InputStream section, boolean isCheckpoint, SessionMachine machine)
+  public StateMachine.State read(SnapshotReader reader, InputStream section, SessionMachine machine)
       throws IOException {
     StateMachine.State state =
         machine.readMachine(
-            isCheckpoint ? referring(new CheckpointInput(section)) : copying(section));
+            reader.isCheckpoint()
+                ? referring(new CheckpointInput(section))
+                : containing(reader, section));
     batch.write();
     writer.completeFile();
     return state;
@@ -58,25 +77,39 @@ public final class ValueLoader {
     };
   }
 
-  private StateInput copying(InputStream section) {
+  private StateInput containing(SnapshotReader reader, InputStream section) {
     return new StateInput(section) {
       @Override
       public @Nullable LargeValue readLarge(int length) throws IOException {
         if (length <= store.options().smallBytesMax()) {
           return null;
         }
-        byte[] content = FieldFormat.bytes(length, this).shared();
-        DiskValue value = new DiskValue(store, content);
-        batch.add(value, content);
+        DiskValue value = leavesValuesInPlace ? inPlace(reader, length) : null;
+        if (value == null) {
+          byte[] content = FieldFormat.bytes(length, this).shared();
+          value = new DiskValue(store, content);
+          batch.add(value, content);
+        }
         store.loaded(value, false);
         return value;
       }
     };
   }
 
+  private @Nullable DiskValue inPlace(SnapshotReader reader, int length) {
+    if (!reader.hasInOneChunk(length)) {
+      return null;
+    }
+    if (ownFile == 0) {
+      ownFile = store.files().nextNumber();
+      newFiles.add(ownFile);
+    }
+    return new DiskValue(store, reader.skipValue(ownFile, length));
+  }
+
   /// Whether the snapshot has contained large values, which are now on the disk twice.
   public boolean hasCopied() {
-    return !newFiles.isEmpty();
+    return !newFiles.isEmpty() && ownFile == 0;
   }
 
   /// Called once the state is installed, or never will be. Until then, the new files are kept.

@@ -1,6 +1,8 @@
 package io.raftctl.server.connection;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -100,19 +102,17 @@ public final class GuardedService {
     }
 
     private Object counted(byte[] bytes) throws IOException {
-      if (known instanceof MethodDescriptor.PrototypeMarshaller<?> typed
-          && typed.getMessagePrototype() instanceof Message prototype
-          && MessageParts.exceed(PARTS_MAX, bytes, prototype.getDescriptorForType())) {
+      if (!(known instanceof MethodDescriptor.PrototypeMarshaller<?> typed
+          && typed.getMessagePrototype() instanceof Message prototype)) {
+        return known.parse(new ByteArrayInputStream(bytes));
+      }
+      if (MessageParts.exceed(PARTS_MAX, bytes, prototype.getDescriptorForType())) {
         return new Unreadable("it has more than " + PARTS_MAX + " parts");
       }
-      return known.parse(new MessageBytes(bytes));
-    }
-  }
-
-  /// gRPC parses a stream of a known length from one array, and any other one in small pieces.
-  private static final class MessageBytes extends ByteArrayInputStream implements KnownLength {
-    MessageBytes(byte[] bytes) {
-      super(bytes);
+      // The fields refer to the array. gRPC's parser would copy each of them twice.
+      CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+      input.enableAliasing(true);
+      return prototype.getParserForType().parseFrom(input);
     }
   }
 

@@ -11,7 +11,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Those snapshots of a data directory that are checkpoints, and the value files to which they
@@ -106,26 +105,21 @@ final class Checkpoints {
     return current;
   }
 
-  /// Computes the checksum of the snapshot that a checkpoint stands for. It reads all values.
+  /// Computes the checksum of the snapshot that a checkpoint stands for.
   ///
   /// @param isInterrupted whether the work has to end
   int checksum(String name, Checkpoint checkpoint, BooleanSupplier isInterrupted)
       throws IOException {
-    CRC32C whole = new CRC32C();
-    for (long at = 0; at < checkpoint.trailerPosition(); ) {
+    JoinedChecksum whole = new JoinedChecksum();
+    whole.add(ByteBuffer.wrap(checkpoint.header()));
+    for (Checkpoint.Chunk chunk : checkpoint.chunks()) {
       if (isInterrupted.getAsBoolean()) {
         throw new IOException("the node stops");
       }
-      at += addPart(name, checkpoint, at, whole);
+      synchronized (this) {
+        expanded(name, checkpoint).addChunk(chunk, whole);
+      }
     }
-    return (int) whole.getValue();
-  }
-
-  private synchronized int addPart(String name, Checkpoint checkpoint, long at, CRC32C whole)
-      throws IOException {
-    ByteBuffer part = expanded(name, checkpoint).from(at, 0);
-    int length = part.remaining();
-    whole.update(part);
-    return length;
+    return whole.value();
   }
 }

@@ -61,33 +61,63 @@ final class ExpandedCheckpoint {
     return part.duplicate().position((int) (position - partPosition));
   }
 
+  /// Appends a chunk of the snapshot to a checksum. It reads only the values that continue in
+  /// another chunk, because the checkpoint has the checksums of all others.
+  void addChunk(Checkpoint.Chunk chunk, JoinedChecksum whole) throws IOException {
+    JoinedChecksum data = new JoinedChecksum();
+    readRecords(
+        chunk,
+        new CheckpointFormat.Records() {
+          @Override
+          public void literal(ByteBuffer bytes) {
+            data.add(bytes);
+          }
+
+          @Override
+          public void reference(CheckpointFormat.Reference reference) throws IOException {
+            ValuePlace place = reference.place();
+            if (reference.count() == place.length()) {
+              data.add(place.checksum(), place.length());
+            } else {
+              data.add(ByteBuffer.wrap(value(place), reference.from(), reference.count()));
+            }
+          }
+        });
+    whole.add(SnapshotFormat.headOfChunk(chunk.section(), chunk.snapshotPosition(), data));
+    whole.add(data);
+  }
+
   private void expand(Checkpoint.Chunk chunk) throws IOException {
     int capacity = SnapshotFormat.CHUNK_HEAD + SnapshotFormat.CHUNK_BYTES_MAX;
     int needed = (int) Math.min(capacity, checkpoint.snapshotBytes());
     ByteBuffer target = part.capacity() < needed ? ByteBuffer.allocate(needed) : part.clear();
     part = ByteBuffer.allocate(0); // A failure must not leave half a chunk.
     target.position(SnapshotFormat.CHUNK_HEAD);
-    ByteBuffer data = read(chunk);
-    if (chunk.section() == SnapshotFormat.STATE) {
-      CheckpointFormat.read(
-          data,
-          new CheckpointFormat.Records() {
-            @Override
-            public void literal(ByteBuffer bytes) {
-              target.put(bytes);
-            }
+    readRecords(
+        chunk,
+        new CheckpointFormat.Records() {
+          @Override
+          public void literal(ByteBuffer bytes) {
+            target.put(bytes);
+          }
 
-            @Override
-            public void reference(CheckpointFormat.Reference reference) throws IOException {
-              target.put(value(reference.place()), reference.from(), reference.count());
-            }
-          });
-    } else {
-      target.put(data);
-    }
+          @Override
+          public void reference(CheckpointFormat.Reference reference) throws IOException {
+            target.put(value(reference.place()), reference.from(), reference.count());
+          }
+        });
     SnapshotFormat.sealChunk(target, chunk.section(), chunk.snapshotPosition());
     part = target.flip();
     partPosition = chunk.snapshotPosition();
+  }
+
+  private void readRecords(Checkpoint.Chunk chunk, CheckpointFormat.Records records)
+      throws IOException {
+    if (chunk.section() == SnapshotFormat.STATE) {
+      CheckpointFormat.read(read(chunk), records);
+    } else {
+      records.literal(read(chunk));
+    }
   }
 
   private byte[] value(ValuePlace place) throws IOException {

@@ -84,7 +84,7 @@ final class IncomingSnapshot {
   /// from a newer leader, or a newer one of the same leader. Late chunks of an older transfer are
   /// ignored.
   boolean isReplacedBy(long otherTerm, Snapshot other) {
-    return otherTerm == SnapshotStore.REQUESTED
+    return otherTerm == SnapshotReceiver.REQUESTED
         || otherTerm > term
         || (otherTerm == term && other.last().index() > snapshot.last().index());
   }

@@ -86,6 +86,16 @@ public final class SnapshotFormat {
     chunk.putInt(0, checksumOfChunk(chunk));
   }
 
+  /// The head of a chunk whose data are known only by their checksum.
+  static ByteBuffer headOfChunk(int section, long position, JoinedChecksum data) {
+    ByteBuffer head = ByteBuffer.allocate(CHUNK_HEAD);
+    head.putInt(4, (int) data.length()).putInt(8, section).putLong(12, position);
+    JoinedChecksum rest = new JoinedChecksum();
+    rest.add(head.slice(4, CHUNK_HEAD - 4));
+    rest.add(data);
+    return head.putInt(0, rest.value());
+  }
+
   /// Checks a chunk whose data end at the position of the buffer.
   static boolean isChunkIntact(ByteBuffer chunk, long position) {
     return chunk.getInt(0) == checksumOfChunk(chunk) && chunk.getLong(12) == position;

@@ -11,10 +11,12 @@ import java.util.List;
 /// snapshot-0000000000001234           the state after all entries up to index 1234
 /// snapshot.tmp                        being written
 /// incoming-1234-5-98765-0a1b2c3d      being received: index, term, length, checksum
+/// received.tmp                        being written: the checkpoint of a received snapshot
 /// snapshot-0000000000001234.damaged   found damaged, kept until the next snapshot
 /// ```
 public final class SnapshotNames {
   static final String TEMPORARY = "snapshot.tmp";
+  static final String TEMPORARY_OF_RECEIVED = "received.tmp";
 
   private static final String PREFIX = "snapshot-";
   private static final String DAMAGED = ".damaged";
@@ -51,7 +53,7 @@ public final class SnapshotNames {
 
   /// Whether a file is a snapshot that is being written.
   public static boolean isWritten(String name) {
-    return name.equals(TEMPORARY);
+    return name.equals(TEMPORARY) || name.equals(TEMPORARY_OF_RECEIVED);
   }
 
   /// Whether a file is a snapshot that is being received.

@@ -5,6 +5,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.values.CorruptValueException;
+import io.raftctl.storage.values.ValuePlace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -91,6 +92,22 @@ public final class SnapshotReader {
       }
     }
     return end();
+  }
+
+  /// Whether the next bytes of the current section follow each other in the stream.
+  public boolean hasInOneChunk(int length) {
+    return length <= chunk.remaining();
+  }
+
+  /// Skips such bytes, and returns their place as a value in the file that is being read.
+  ///
+  /// @param file the number that this file has as a value file
+  public ValuePlace skipValue(int file, int length) {
+    int offset = Math.toIntExact(position - chunk.remaining());
+    crc.reset();
+    crc.update(chunk.array(), chunk.position(), length);
+    chunk.position(chunk.position() + length);
+    return new ValuePlace(file, offset, length, (int) crc.getValue());
   }
 
   /// Receives a chunk, and its position in the stream.

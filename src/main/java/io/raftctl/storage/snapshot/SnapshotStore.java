@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A snapshot gets its name after all of it is written and synced, and is used only after the
 /// directory is synced too. So a file of that name is complete, or was damaged later. A crash
-/// leaves a file of another name, which is removed at the next start. (A snapshot that is being
-/// received is kept instead, and verified at its end. It is removed once another one has all its
-/// entries.) After a crash the snapshot may be ahead of the log; then it replaces the log at the
-/// next start.
+/// leaves a file of another name, which is removed at the next start. After a crash the snapshot
+/// may be ahead of the log; then it replaces the log at the next start.
 ///
 /// If the log does not begin with the first entry and no intact snapshot has the earlier ones, a
 /// start changes nothing, and the node requests a snapshot from its peers. The damaged files keep
@@ -38,15 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// No promise of a node depends on *writing* a snapshot: if this fails, the log still holds
 /// everything. So an [IOException] from here, even for a full disk, stops no node.
 ///
-/// Safe for several threads; only one at a time may save, and one may receive.
+/// Safe for several threads; only one at a time may save.
 public final class SnapshotStore {
-  /// Stands for the term of a part that this node has requested. No leader has this term.
-  public static final long REQUESTED = 0;
 
   private final Disk disk;
   private final String cluster;
   private final ValueFiles values;
   private final Checkpoints checkpoints;
+  private final SnapshotReceiver receiver;
 
   /// In the order of their last entries. The list is replaced, never changed, and only while
   /// `damaged` is locked. So the node can read it in each turn without a lock.
@@ -57,9 +53,6 @@ public final class SnapshotStore {
   private final List<String> damaged = new ArrayList<>();
 
   private volatile List<String> skippedDamaged = List.of();
-
-  /// Changed only by the thread that receives.
-  private volatile @Nullable IncomingSnapshot incoming;
 
   private volatile boolean interrupted;
 
@@ -83,6 +76,7 @@ public final class SnapshotStore {
     this.cluster = cluster;
     this.values = new ValueFiles(disk);
     this.checkpoints = new Checkpoints(disk, values);
+    this.receiver = new SnapshotReceiver(disk, this);
   }
 
   /// Opens the snapshots of a directory, and removes an unfinished one that a crash has left.
@@ -92,8 +86,8 @@ public final class SnapshotStore {
       for (String name : disk.list()) {
         if (SnapshotNames.isWritten(name)) {
           disk.remove(name);
-        } else if (IncomingSnapshot.isName(name)) {
-          store.resume(name);
+        } else if (SnapshotNames.isReceived(name)) {
+          store.receiver.resume(name);
         }
       }
       disk.syncDirectory();
@@ -119,6 +113,10 @@ public final class SnapshotStore {
   /// The existing snapshots, in the order of their last entries.
   public List<Snapshot> snapshots() {
     return snapshots;
+  }
+
+  public SnapshotReceiver receiver() {
+    return receiver;
   }
 
   public ValueFiles values() {
@@ -176,7 +174,7 @@ public final class SnapshotStore {
       }
       setAsideDamaged();
       skippedDamaged = List.copyOf(found);
-      removeOutdatedIncoming();
+      receiver.removeOutdated();
       return loaded;
     } catch (IOException e) {
       throw StorageException.failed(e);
@@ -205,7 +203,12 @@ public final class SnapshotStore {
   ///
   /// @throws IOException if the disk refuses; then the unfinished file is removed if possible
   public Snapshot save(EntryId last, byte[] configuration, Body body) throws IOException {
-    Snapshot snapshot = write(last, configuration, SnapshotFormat.VERSION, body);
+    Snapshot snapshot =
+        write(
+            TEMPORARY,
+            new SnapshotHeader(last, cluster, configuration),
+            SnapshotFormat.VERSION,
+            body);
     publish(TEMPORARY, snapshot, null);
     return snapshot;
   }
@@ -214,19 +217,25 @@ public final class SnapshotStore {
   ///
   /// @param body writes the state to a [CheckpointOutput]
   public void saveCheckpoint(EntryId last, byte[] configuration, Body body) throws IOException {
-    var _ = write(last, configuration, CheckpointFormat.VERSION, body);
-    publish(TEMPORARY, Snapshot.unidentified(last), SnapshotFile.scan(disk, TEMPORARY));
+    Checkpoint written = writeCheckpoint(TEMPORARY, last, configuration, body);
+    publish(TEMPORARY, Snapshot.unidentified(last), written);
   }
 
-  private Snapshot write(EntryId last, byte[] configuration, int version, Body body)
+  Checkpoint writeCheckpoint(String temporary, EntryId last, byte[] configuration, Body body)
       throws IOException {
-    removeIfThere(TEMPORARY);
+    SnapshotHeader header = new SnapshotHeader(last, cluster, configuration);
+    var _ = write(temporary, header, CheckpointFormat.VERSION, body);
+    return SnapshotFile.scan(disk, temporary);
+  }
+
+  private Snapshot write(String temporary, SnapshotHeader header, int version, Body body)
+      throws IOException {
+    removeIfThere(temporary);
     Snapshot snapshot;
     boolean complete = false;
-    try (Disk.File file = disk.create(TEMPORARY)) {
+    try (Disk.File file = disk.create(temporary)) {
       FileOutput output = new FileOutput(file, () -> interrupted);
-      SnapshotWriter writer =
-          new SnapshotWriter(output, new SnapshotHeader(last, cluster, configuration), version);
+      SnapshotWriter writer = new SnapshotWriter(output, header, version);
       body.write(writer);
       snapshot = writer.finish();
       output.flush();
@@ -234,14 +243,13 @@ public final class SnapshotStore {
       complete = true;
     } finally {
       if (!complete) {
-        removeQuietly(TEMPORARY);
+        removeQuietly(temporary);
       }
     }
     return snapshot;
   }
 
-  /// Computes the length and the checksum of a checkpoint, which takes a read of all its values.
-  /// [#snapshots] has them afterwards.
+  /// Computes the length and the checksum of a checkpoint. [#snapshots] has them afterwards.
   ///
   /// @throws CorruptValueException if a value is not intact
   /// @throws SnapshotDamagedException if the checkpoint is not intact
@@ -346,47 +354,6 @@ public final class SnapshotStore {
     }
   }
 
-  /// Stores a part of a snapshot from a leader, if it continues the stored part.
-  ///
-  /// @param term the leader's term, or [#REQUESTED]. While one snapshot is being received, an
-  ///   unrequested part of another snapshot is ignored if it comes from an older leader. From the
-  ///   same leader, it is ignored unless its snapshot is newer
-  /// @return how many bytes of the snapshot are stored now; -1 if the part belongs to another
-  ///   snapshot and was ignored
-  public long receive(long term, Snapshot snapshot, long position, byte[] data) throws IOException {
-    IncomingSnapshot current = incoming;
-    if (current == null || !current.snapshot().equals(snapshot)) {
-      if (current != null && !current.isReplacedBy(term, snapshot)) {
-        return -1;
-      }
-      abandonIncoming();
-      current = IncomingSnapshot.create(disk, snapshot);
-      incoming = current;
-    }
-    return current.take(term, position, data);
-  }
-
-  /// Verifies a completely received snapshot, loads it, and adds it to this directory.
-  ///
-  /// @throws SnapshotDamagedException if it is not intact; then it has to be received again
-  public <T> Loaded<T> finish(Snapshot snapshot, Loader<T> loader) throws IOException {
-    IncomingSnapshot received = Objects.requireNonNull(incoming, "a snapshot has been received");
-    received.sync();
-    try {
-      Loaded<T> loaded = read(received.name(), loader);
-      if (!loaded.snapshot.equals(snapshot)) {
-        throw new SnapshotDamagedException(received.name(), 0, "it is not the announced snapshot");
-      }
-      received.close();
-      incoming = null;
-      publish(received.name(), snapshot, null);
-      return loaded;
-    } catch (SnapshotDamagedException e) {
-      abandonIncoming();
-      throw e;
-    }
-  }
-
   /// Reads a snapshot of this directory again.
   public <T> T reload(EntryId last, Loader<T> loader) throws IOException {
     return read(name(last), loader).value;
@@ -416,23 +383,6 @@ public final class SnapshotStore {
     names.forEach(checkpoints::removed);
   }
 
-  /// Whether a snapshot was received in part, and another one on this disk has all its entries. The
-  /// rest of it may never arrive, because this node does not need it. Any thread may call this.
-  public boolean isIncomingOutdated() {
-    IncomingSnapshot current = incoming;
-    List<Snapshot> held = snapshots;
-    return current != null
-        && !held.isEmpty()
-        && current.snapshot().last().index() <= held.getLast().last().index();
-  }
-
-  /// Removes such a partly received snapshot. Only the thread that receives may call this.
-  public void removeOutdatedIncoming() throws IOException {
-    if (isIncomingOutdated()) {
-      abandonIncoming();
-    }
-  }
-
   /// Makes [#save] fail, also if it is in progress. Any thread may call this.
   public void interruptSave() {
     interrupted = true;
@@ -440,18 +390,15 @@ public final class SnapshotStore {
 
   /// Closes the file that is being received, and the value files.
   public void close() {
-    IncomingSnapshot open = incoming;
     try (ValueFiles _ = values) {
-      if (open != null) {
-        open.close();
-      }
+      receiver.end();
     } catch (IOException e) {
       throw StorageException.failed(e);
     }
   }
 
   /// @param checkpoint null if the file has the whole snapshot
-  private void publish(String temporary, Snapshot snapshot, @Nullable Checkpoint checkpoint)
+  void publish(String temporary, Snapshot snapshot, @Nullable Checkpoint checkpoint)
       throws IOException {
     // Done first, because a damaged file may have the name of the new snapshot. Otherwise, the next
     // start might also count a damaged file as the second newest snapshot.
@@ -471,7 +418,7 @@ public final class SnapshotStore {
     }
   }
 
-  private <T> Loaded<T> read(String name, Loader<T> loader) throws IOException {
+  <T> Loaded<T> read(String name, Loader<T> loader) throws IOException {
     try (InputStream input = SnapshotFile.openAsItIs(disk, name)) {
       return read(input, name, loader);
     }
@@ -506,32 +453,6 @@ public final class SnapshotStore {
   private Snapshot peek(String name) throws IOException {
     try (Disk.File file = disk.open(name)) {
       return SnapshotReader.peek(file, disk + "/" + name);
-    }
-  }
-
-  private void resume(String name) throws IOException {
-    IncomingSnapshot found = IncomingSnapshot.resume(disk, name);
-    if (incoming != null || found == null) {
-      disk.remove(name);
-      if (found != null) {
-        found.close();
-      }
-    } else {
-      incoming = found;
-    }
-  }
-
-  /// Removes the file that is being received, and others that could not be removed earlier.
-  private void abandonIncoming() throws IOException {
-    IncomingSnapshot abandoned = incoming;
-    if (abandoned != null) {
-      incoming = null;
-      abandoned.close();
-    }
-    for (String name : disk.list()) {
-      if (IncomingSnapshot.isName(name)) {
-        disk.remove(name);
-      }
     }
   }
 

@@ -102,11 +102,13 @@ public final class ValueFiles implements AutoCloseable {
     return reader;
   }
 
-  synchronized int nextNumber() {
+  /// Reserves the number of a new file.
+  public synchronized int nextNumber() {
     return ++lastNumber;
   }
 
-  synchronized void grown(int number, long bytes) {
+  /// States that a file exists, and has at least this size.
+  public synchronized void grown(int number, long bytes) {
     Usage usage = files.computeIfAbsent(number, _ -> new Usage());
     usage.bytes = Math.max(usage.bytes, bytes);
     lastNumber = Math.max(lastNumber, number);

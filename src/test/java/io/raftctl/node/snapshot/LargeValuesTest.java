@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.node.values.ValueOptions;
+import io.raftctl.raft.Message;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.UnreadableValueException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Values in files: their way there, their cleaning, their transfer and their repair.
@@ -176,20 +178,41 @@ class LargeValuesTest {
     assertThat(inHeap.newest().bytes()).isGreaterThan(1 << 20);
     assertThat(node.send(100_003)).isEqualTo(inHeap.send(100_003));
     assertThat(inHeap.state()).isEqualTo(restarted(node).state());
+    ValueNode follower = ValueNode.fresh();
+    follower.receive(inHeap.send(100_003));
+    assertThat(restarted(follower).state()).isEqualTo(inHeap.state());
   }
 
   @Test
-  void receivedSnapshotBecomesACheckpoint() {
+  void receivedSnapshotBecomesAValueFileAndACheckpoint() {
     fill(node, 50, 100);
     node.snapshot();
     ValueNode follower = ValueNode.fresh();
+    List<Message.WithChunk> parts = node.send(1_000);
 
-    follower.receive(node.send(1_000));
-    follower.pass();
+    // A leader repeats parts while the follower loads.
+    follower.receive(Stream.concat(parts.stream(), parts.stream()).toList());
 
     assertThat(follower.newest()).isEqualTo(Snapshot.unidentified(node.newest().last()));
-    assertThat(follower.valueBytes()).isEqualTo(50L * VALUE_BYTES);
+    assertThat(follower.files("values-")).hasSize(1);
+    assertThat(follower.valueBytes()).isEqualTo(node.newest().bytes());
+    assertThat(follower.send(1_000)).isEqualTo(parts);
     assertThat(restarted(follower).state()).isEqualTo(node.state());
+  }
+
+  @Test
+  void receivedValuesAreCopiedUntilAllMembersUnderstandCheckpoints() {
+    ValueNode leader = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
+    fill(leader, 50, 100);
+    leader.snapshot();
+    ValueNode follower = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
+
+    follower.receive(leader.send(1_000));
+    follower.pass();
+
+    assertThat(follower.newest()).isEqualTo(leader.newest());
+    assertThat(follower.valueBytes()).isEqualTo(50L * VALUE_BYTES);
+    assertThat(restarted(follower).state()).isEqualTo(leader.state());
   }
 
   @Test

@@ -166,8 +166,9 @@ final class NodeStorageTest {
     try (FileDisk disk = FileDisk.open(folder);
         NodeStorage storage = open(disk)) {
       storage.recover(machine, TestValues.of(storage.snapshots()));
-      storage.snapshots().receive(3, snapshot, 0, intact);
-      storage.snapshots().finish(snapshot, AppliedState.loader(machine));
+      storage.snapshots().receiver().receive(3, snapshot, 0, intact);
+      var _ = storage.snapshots().receiver().load(AppliedState.loader(machine));
+      storage.snapshots().receiver().publish();
       storage.snapshots().removeOld();
     }
     try (FileDisk disk = FileDisk.open(folder);
