@@ -16,11 +16,11 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Values in files: their way there, their cleaning, their transfer and their repair.
@@ -191,7 +191,7 @@ class LargeValuesTest {
     List<Message.WithChunk> parts = node.send(1_000);
 
     // A leader repeats parts while the follower loads.
-    follower.receive(Stream.concat(parts.stream(), parts.stream()).toList());
+    follower.receive(Collections.nCopies(2, parts).stream().flatMap(List::stream).toList());
 
     assertThat(follower.newest()).isEqualTo(Snapshot.unidentified(node.newest().last()));
     assertThat(follower.files("values-")).hasSize(1);
