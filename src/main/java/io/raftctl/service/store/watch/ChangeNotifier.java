@@ -64,6 +64,9 @@ public final class ChangeNotifier {
     ///
     /// @param revision the revision of the event. If events were missed, that of the first one
     void changed(long revision);
+
+    /// The store has its state again, after it has loaded a snapshot. The same rules apply.
+    default void stateLoaded() {}
   }
 
   public ChangeNotifier(NodeStore store, Background background) {
@@ -139,7 +142,7 @@ public final class ChangeNotifier {
   public synchronized long reportAll() {
     long newest = store.keysOrNone().revision();
     if (newest > 0 && wasEmpty.getAndSet(false)) {
-      watched.forEach(each -> each.changed(1));
+      watched.forEach(Listener::stateLoaded);
     }
     while (reported < newest) {
       long next = reported + 1;

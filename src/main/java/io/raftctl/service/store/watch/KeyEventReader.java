@@ -42,7 +42,7 @@ public final class KeyEventReader implements AutoCloseable {
   public KeyWatch.Batch read() throws StoreException {
     due = new CompletableFuture<>();
     long reported = watch.isDue() ? 0 : notifier.reportAll();
-    return watch.isDue()
+    return watch.isDue() || watch.awaitsState()
         ? watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN)
         : new KeyWatch.Batch(Math.max(reported, watch.position()), List.of(), 0);
   }

@@ -14,8 +14,8 @@ import java.util.function.LongFunction;
 /// A watch, with its position in the history.
 ///
 /// It stores no events. The [ChangeNotifier] reports the revisions with changes. The watch reads
-/// the history from the lowest of them when its client is ready for more. Except for [#changed],
-/// one thread at a time uses it.
+/// the history from the lowest of them when its client is ready for more. Except for the methods of
+/// the listener, one thread at a time uses it.
 public final class KeyWatch implements ChangeNotifier.Listener {
   /// The limit of a reply's size is never less than this.
   public static final long REPLY_BYTES_MIN = 64 << 10;
@@ -59,6 +59,10 @@ public final class KeyWatch implements ChangeNotifier.Listener {
 
   private boolean joins;
 
+  /// Whether the last read has found no keys, because the node is loading a snapshot. It is also
+  /// set during a read, so that [#stateLoaded] cannot come too early.
+  private volatile boolean awaitsState;
+
   /// @param next the first revision to report
   /// @param now the newest revision
   /// @param due called once each time when there may be events to read. It must not block
@@ -98,6 +102,19 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     }
   }
 
+  /// Other watches must not read: the position of an idle one may be compacted long ago.
+  @Override
+  public void stateLoaded() {
+    if (awaitsState) {
+      changed(1);
+    }
+  }
+
+  /// Whether it may lack events although it is not due.
+  boolean awaitsState() {
+    return awaitsState;
+  }
+
   /// @param joins whether a reply may contain several new revisions, up to [#JOINED_BYTES_MAX]
   void setJoining(boolean joins) {
     this.joins = joins;
@@ -124,14 +141,18 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// @throws StoreException if the next revision was compacted, and may have events of these keys
   public Batch read(LongFunction<KeySpace> keysFor, long bytesMax) throws StoreException {
     next = Math.max(next, firstChange.getAndSet(0));
+    awaitsState = true;
     Batch batch;
+    KeySpace store;
     long from;
     do {
       from = next;
-      batch = readNext(keysFor.apply(hasRead ? from : NEWEST), bytesMax);
+      store = keysFor.apply(hasRead ? from : NEWEST);
+      batch = readNext(store, bytesMax);
       hasRead = true;
       // Keys from before a compaction lack the later events, so the watch reads on in newer keys.
     } while (batch.events.isEmpty() && from < keysFor.apply(NEWEST).watchableRevision());
+    awaitsState = !store.hasRevisions();
     if (!batch.events.isEmpty() && firstChange.getAndSet(next) == 0) {
       due.accept(this);
     }

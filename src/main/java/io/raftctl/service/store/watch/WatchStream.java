@@ -215,7 +215,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
       boolean forAll = reports && compactionReportsDue.getAndSet(false);
       long revision = reports ? notifier.reportAll() : 0;
       sendDueEvents();
-      if (reports && due.isEmpty() && client.isReady()) {
+      if (reports && hasSentAllEvents() && client.isReady()) {
         reportProgress(revision, forAll);
       } else if (forAll) {
         compactionReportsDue.set(true); // A due watch or the client causes another turn.
@@ -232,6 +232,10 @@ final class WatchStream implements RequestStream<WatchRequest> {
       // After a normal end, jetcd would tell its listener a second time that the watch is closed.
       client.end(new RequestException(EtcdError.WATCH_CANCELED));
     }
+  }
+
+  private boolean hasSentAllEvents() {
+    return due.isEmpty() && watches.values().stream().noneMatch(KeyWatch::awaitsState);
   }
 
   /// Whether nothing is left to send. Each watch of jetcd has a stream of its own, and jetcd

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Watches of a node whose keys the test changes.
@@ -146,6 +147,39 @@ class KeyWatchTest {
     assertThatThrownBy(() -> read(watch(2))).hasMessage("COMPACTED");
     keys.delayed.forEach(Runnable::run);
     assertThatThrownBy(() -> read(late)).hasMessage("COMPACTED");
+  }
+
+  @Test
+  void idleWatchSurvivesTheLoadOfASnapshot() throws StoreException {
+    KeyWatch idle = watch(KeyRange.key(Bytes.of("idle")), 2);
+    assertThat(read(idle)).isEmpty();
+    keys.write(3);
+    keys.compact();
+    keys.delayed.forEach(Runnable::run);
+    KeySpace snapshot = keys.now.put(KEY, KEY);
+
+    keys.replace(KeySpace.EMPTY);
+    keys.replace(snapshot);
+
+    assertThat(due).isEmpty();
+    keys.replace(snapshot.put(Bytes.of("idle"), KEY));
+    assertThat(read(idle)).containsExactly(6L);
+  }
+
+  @Test
+  void eventsAreReportedAfterTheLoadOfASnapshotAndBeforeAnyProgress() throws StoreException {
+    KeyEventReader reader = new KeyEventReader(notifier, keys, KeyRange.key(KEY), 2);
+    keys.write(1);
+    KeySpace snapshot = keys.now;
+
+    keys.replace(KeySpace.EMPTY);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(reader.read()).isEqualTo(new KeyWatch.Batch(1, List.of(), 0));
+    }
+    keys.replace(snapshot);
+
+    assertThat(reader.due()).isDone();
+    assertThat(reader.read().events()).extracting(KeyChange::revision).containsExactly(2L);
   }
 
   /// Each of these writes drops the one before it from the short history.
@@ -302,8 +336,8 @@ class KeyWatchTest {
     }
 
     @Override
-    public KeySpace keySpace() {
-      return now;
+    public @Nullable KeySpace keySpace() {
+      return now.hasRevisions() ? now : null;
     }
 
     @Override
