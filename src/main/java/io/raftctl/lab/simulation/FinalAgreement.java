@@ -32,6 +32,9 @@ final class FinalAgreement {
 
   private static final int CONVERGE_ELECTIONS = 200;
 
+  /// More than the usual entries of a world have.
+  private static final int ENTRY_BYTES_MAX = 200;
+
   /// Longer than an election timeout in most worlds. At the pace of production, a timeout takes up
   /// to about six seconds.
   private static final long HOLD_MICROS = 5_000_000;
@@ -58,7 +61,7 @@ final class FinalAgreement {
     long elections = CONVERGE_ELECTIONS * world.config().core().electionMicros();
     long micros =
         Math.max(CONVERGE_MICROS, elections) + (world.hasFailedJoiner() ? dismissalMicros() : 0);
-    micros += snapshotMicros();
+    micros += snapshotMicros() + logMicros();
     long deadline = world.nowMicros() + micros;
     while (!reached()) {
       boolean late = world.nowMicros() >= deadline;
@@ -117,6 +120,15 @@ final class FinalAgreement {
     long parts =
         world.safety().snapshotBytesMax() / world.config().core().limits().messageBytesMax();
     return links.reorders() ? parts * 2 * links.distanceMicros() : 0;
+  }
+
+  /// The same for the log. A world may have room for only one entry on its way to a peer.
+  private long logMicros() {
+    long entries = running().mapToLong(raft -> raft.last().index()).max().orElse(0);
+    long inflightBytesMax = world.config().core().limits().inflightBytesMax();
+    return inflightBytesMax > ENTRY_BYTES_MAX
+        ? 0
+        : entries * 2 * world.config().links().distanceMicros();
   }
 
   /// The additional time for a joining node that never catches up: the leader removes it after 200

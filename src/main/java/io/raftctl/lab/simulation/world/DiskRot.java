@@ -160,7 +160,12 @@ final class DiskRot {
     boolean stay = config.membersStay() && !config.has(FaultConfig.LOST_DISKS);
     boolean isRepairable = config.disks().rot() == RotConfig.SPARED && stay;
     boolean rots = isRepairable || config.disks().rot() == RotConfig.ANY;
-    if (!rots || !disk.contents().contains(DataDirectory.IDENTITY)) {
+    // Entries may be the only source of a value that is corrupt in the checkpoint of another node.
+    boolean areValuesIntact =
+        world.machines().stream()
+            .filter(other -> !other.id().equals(id))
+            .noneMatch(SimulatedNode::mayHaveCorruptValues);
+    if (!rots || !areValuesIntact || !disk.contents().contains(DataDirectory.IDENTITY)) {
       return;
     }
     Safety safety = world.safety();
