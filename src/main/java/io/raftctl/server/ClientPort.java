@@ -3,8 +3,6 @@ package io.raftctl.server;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.server.connection.Connections;
@@ -57,13 +55,6 @@ final class ClientPort implements AutoCloseable {
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
-            // Each connection gets two reads in turn, so that a burst of calls delays heartbeats
-            // less. The second one finds the end of a connection before its request is served.
-            .withChildOption(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new AdaptiveRecvByteBufAllocator()
-                    .respectMaybeMoreData(false)
-                    .maxMessagesPerRead(2))
             .directExecutor() // No service blocks.
             .handshakeTimeout(HANDSHAKE_MAX.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)

@@ -95,6 +95,7 @@ public final class GrpcCalls implements ServerConnection.Listener, Connection.Pr
       becomeMember();
     }
     if (isOfPeer && isNode()) {
+      http2.acceptLongFrames();
       stream.widenWindow(Channels.WINDOW_BYTES);
       stream.passHeaders();
     } else {

@@ -15,6 +15,7 @@ import io.raftctl.server.connection.Connection;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcCalls;
 import io.raftctl.server.connection.GrpcMethods;
+import io.raftctl.transport.grpc.bypass.ReadSizes;
 import io.raftctl.transport.grpc.bypass.SharedPort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -112,6 +113,7 @@ public final class PortSniffer {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+      ctx.channel().config().setRecvByteBufAllocator(new ReadSizes());
       open.add(ctx.channel()); // It leaves the group when it is closed.
       ctx.pipeline().addBefore(ctx.name(), null, new TlsGate(tls, true));
       deadline =

@@ -1,7 +1,6 @@
 package io.raftctl.transport.grpc.bypass;
 
 import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
-import static io.netty.handler.codec.http2.Http2CodecUtil.MAX_FRAME_SIZE_LOWER_BOUND;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
@@ -28,7 +27,7 @@ public final class FrameWriter {
   public static final int PREFIX_BYTES = 5;
 
   /// A longer message is not worth the copy into one buffer.
-  private static final int AT_ONCE_BYTES_MAX = 300 << 10;
+  static final int AT_ONCE_BYTES_MAX = 300 << 10;
 
   /// Holds a message until it is copied into its frames.
   private static final ThreadLocal<byte[]> SCRATCH =
@@ -98,7 +97,7 @@ public final class FrameWriter {
     if (!takesAtOnce(stream, message)) {
       return writePiece(stream, Unpooled.wrappedBuffer(encode(message, new byte[length])));
     }
-    int frames = Math.ceilDiv(length, MAX_FRAME_SIZE_LOWER_BOUND);
+    int frames = Math.ceilDiv(length, frameBytesMax());
     ByteBuf buffer = ctx.alloc().directBuffer(length + frames * FRAME_HEADER_LENGTH);
     addFrames(buffer, stream, message);
     return ctx.write(buffer);
@@ -114,8 +113,9 @@ public final class FrameWriter {
   void addFrames(ByteBuf buffer, Http2Stream stream, Message message) {
     byte[] bytes = encode(message, SCRATCH.get());
     int end = length(message);
-    for (int at = 0; at < end; at += MAX_FRAME_SIZE_LOWER_BOUND) {
-      int length = Math.min(MAX_FRAME_SIZE_LOWER_BOUND, end - at);
+    int frameBytes = frameBytesMax();
+    for (int at = 0; at < end; at += frameBytes) {
+      int length = Math.min(frameBytes, end - at);
       addFrameHeader(buffer, length, Http2FrameTypes.DATA, 0, stream);
       buffer.writeBytes(bytes, at, length);
     }
@@ -125,6 +125,11 @@ public final class FrameWriter {
     } catch (Http2Exception e) {
       throw new AssertionError("only a window that grows can overflow", e);
     }
+  }
+
+  /// The other side has chosen it.
+  private int frameBytesMax() {
+    return handler.encoder().configuration().frameSizePolicy().maxFrameSize();
   }
 
   /// RFC 9113, §4.1.

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.nio.AbstractNioChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -76,6 +77,18 @@ public final class ServerConnection {
     handler
         .encoder()
         .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
+  }
+
+  /// Lets a node send a part of a snapshot, or a batch of entries, in one frame instead of 17. Such
+  /// a frame takes several reads, whose buffers are joined without a copy.
+  public void acceptLongFrames() {
+    if (channel.config().getRecvByteBufAllocator() instanceof ReadSizes sizes) {
+      sizes.allowLongReads();
+    }
+    handler.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+    ChannelHandlerContext ctx = frames().ctx();
+    Http2Settings settings = new Http2Settings().maxFrameSize(FrameWriter.AT_ONCE_BYTES_MAX);
+    handler.encoder().writeSettings(ctx, settings, ctx.newPromise());
   }
 
   /// The listeners of the open streams.

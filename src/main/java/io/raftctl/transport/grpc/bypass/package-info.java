@@ -15,6 +15,8 @@
 /// - grpc-java forgives the pings of a client once a frame has passed through its encoder
 ///   ([FrameWriter#onPing]).
 ///
+/// [ReadSizes] decides how much of a connection is read at a time.
+///
 /// The package knows no budget, service or route.
 @NullMarked
 package io.raftctl.transport.grpc.bypass;
