@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -179,6 +180,7 @@ public final class KeySpaceFormat {
       revision = start;
       KeyTree keys = pairs;
       KeyTree before = pairs; // All keys at the previous revision.
+      boolean hasDeleted = false; // Whether the current revision has a deletion.
       List<KeyChange> events = new ArrayList<>();
       for (int left = in.readInt(); left > 0; left--) {
         int flags = in.readUnsignedByte();
@@ -186,8 +188,12 @@ public final class KeySpaceFormat {
           before = pairs;
           revision++;
         }
-        KeyValue pair = pair(flags, revision, pairs, in);
-        events.add(new KeyChange(pair, before.get(pair.key())));
+        Bytes key = FieldFormat.bytes(in);
+        KeyValue old = pairs.get(key);
+        KeyValue pair = pair(flags, revision, key, old, in);
+        hasDeleted = pair.isDeletion() || (hasDeleted && (flags & FIRST) == 0);
+        boolean mayBeChangedTwice = old == null ? hasDeleted : old.modRevision() == revision;
+        events.add(new KeyChange(pair, mayBeChangedTwice ? before.get(key) : old));
         pairs = pairs.with(pair);
       }
       history =
@@ -219,11 +225,10 @@ public final class KeySpaceFormat {
     return KeyTree.ofSorted(sorted);
   }
 
-  /// Reads an event, and returns its key after the change. `pairs` has the keys before the event.
-  private static KeyValue pair(int flags, long revision, KeyTree pairs, DataInputStream in)
+  /// Reads the rest of an event, and returns its key after the change.
+  private static KeyValue pair(
+      int flags, long revision, Bytes key, @Nullable KeyValue old, DataInputStream in)
       throws IOException {
-    Bytes key = FieldFormat.bytes(in);
-    KeyValue old = pairs.get(key);
     if ((flags & DELETION) != 0) {
       return KeyValue.deleted(old == null ? key : old.key(), revision);
     }

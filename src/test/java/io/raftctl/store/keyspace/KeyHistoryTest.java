@@ -89,6 +89,22 @@ class KeyHistoryTest {
     assertEventsLeadThrough(copies, space);
   }
 
+  @Test
+  void restoredEventsHaveTheKeyBeforeTheirRevision() throws Exception {
+    Bytes key = Bytes.of("k");
+    Request.Operation put = Request.Put.of(key, Bytes.of("new"));
+    // As in etcd, only a range without an end may contain a key that is put too.
+    Request.Operation delete = new Request.DeleteRange(KeyRange.from(key), false);
+    KeySpace space = KeySpace.EMPTY.put(key, Bytes.of("old")).withRevisions();
+    for (var changes : List.of(List.of(delete, put), List.of(put, delete), List.of(put, delete))) {
+      space = space.apply(new Request.Txn(List.of(), changes, List.of())).next();
+    }
+    List<KeyChange> events = space.history().open().events();
+
+    assertThat(events).hasSize(6);
+    assertThat(read(written(space)).history().open().events()).isEqualTo(events);
+  }
+
   /// The reads begin at checkpoints before and after a restore, a compaction and a snapshot.
   @Test
   void oldRevisionsAreRightAcrossCheckpoints() throws Exception {
