@@ -6,10 +6,12 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.status.Members;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.benchmark.Load;
 import io.raftctl.lab.benchmark.LoadRun;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `train-cache`: runs typical commands once, so that the JVM can record the classes that they
@@ -53,7 +56,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// There are three caches: one for short commands, one for short commands with TLS, and one for
 /// nodes and other long runs. The launcher runs this command if it finds a cache missing. It needs
 /// only a temporary directory, prints nothing, and uses no existing cluster. To train for nodes, it
-/// starts two nodes in its own process. To train for short commands, it starts a node in another
+/// starts nodes in its own process. To train for short commands, it starts a node in another
 /// process, so that their cache holds no classes of a node.
 final class TrainCacheCommand extends Subcommand {
   /// Training runs with the lowest priority, so an election may take long.
@@ -96,6 +99,10 @@ final class TrainCacheCommand extends Subcommand {
   /// most. More requests take longer and improve little.
   private static final int REQUESTS = 20_000;
 
+  private static final int VALUE_BYTES = 256;
+  private static final int LARGE_VALUE_BYTES = 2048;
+  private static final int SNAPSHOT_BYTES = 64 << 20;
+
   private static final Duration LOAD_TIME_MAX = Duration.ofSeconds(10);
 
   private static final String FOR_NODES = "node";
@@ -134,21 +141,58 @@ final class TrainCacheCommand extends Subcommand {
     Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     TlsIdentity identity = newIdentity(data.resolve("certs"));
     NodeTls tls = new NodeTls(identity, NodeTls.Mode.ACCEPT);
-    NodeSettings second = settings(data, ports, 1, tls);
-    try (NodeServer first = start(settings(data, ports, 0, tls))) {
+    NodeSettings second = settings(data, ports, 1, tls, SNAPSHOT_BYTES);
+    try (NodeServer first = start(settings(data, ports, 0, tls, SNAPSHOT_BYTES))) {
       String endpoint = String.valueOf(first.address());
       try (NodeServer _ = start(second)) {
         runCommands(quiet(endpoint, data));
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
-        putUnderLoad(both, false, 0, requests);
-        putUnderLoad(both, true, 0, requests);
-        putUnderLoad(both.with(ClientCredentials.of(identity)), true, 0, Math.ceilDiv(requests, 2));
-        putUnderLoad(both, true, WATCHERS, Math.ceilDiv(requests, 4));
+        putUnderLoad(both, false, 0, VALUE_BYTES, requests);
+        putUnderLoad(both, true, 0, VALUE_BYTES, requests);
+        putUnderLoad(
+            both.with(ClientCredentials.of(identity)),
+            true,
+            0,
+            VALUE_BYTES,
+            Math.ceilDiv(requests, 2));
+        putUnderLoad(both, true, WATCHERS, VALUE_BYTES, Math.ceilDiv(requests, 4));
       }
       try (NodeServer _ =
-          start(settings(data, ports, 1, new NodeTls(identity, NodeTls.Mode.PREFER)))) {
+          start(
+              settings(
+                  data, ports, 1, new NodeTls(identity, NodeTls.Mode.PREFER), SNAPSHOT_BYTES))) {
         runCommandsOfNodes(endpoint, data, identity);
       }
+    }
+    trainForNewMembers(Files.createDirectory(data.resolve("join")), requests);
+  }
+
+  /// A member that `raftctl etcd` has started gets a snapshot with large values.
+  private static void trainForNewMembers(Path data, int requests) throws InterruptedException {
+    Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
+    try (NodeServer leader = start(settings(data, new Ports(ports.base(), 1), 0, null, 1 << 20))) {
+      String endpoint = String.valueOf(leader.address());
+      Endpoints first = Endpoints.parse(endpoint, "training");
+      putUnderLoad(first, true, 0, LARGE_VALUE_BYTES, Math.ceilDiv(requests, 2));
+      AdminClient admin = new AdminClient(first, LEADER_TIME_MAX);
+      String peer = Ports.HOST + ":" + ports.client(1);
+      String client = "http://" + Ports.HOST + ":" + ports.http(1);
+      List<String> etcd =
+          List.of(
+              "etcd",
+              "--name=2",
+              "--data-dir=" + data.resolve("member"),
+              "--listen-peer-urls=http://" + peer,
+              "--listen-client-urls=" + client,
+              "--advertise-client-urls=" + client,
+              "--initial-cluster=1=http://" + endpoint + ",2=http://" + peer,
+              "--initial-cluster-state=existing");
+      admin.changeMembers(new Members.Change(List.of("2=" + peer), List.of(), List.of()));
+      Thread member =
+          Thread.ofPlatform().daemon().start(() -> new Raftctl(quiet(endpoint, data)).run(etcd));
+      admin.changeMembers(new Members.Change(List.of(), List.of("2"), List.of()));
+      admin.changeMembers(new Members.Change(List.of(), List.of(), List.of("2")));
+      member.join(LEADER_TIME_MAX); // A removed member stops.
     }
   }
 
@@ -157,14 +201,25 @@ final class TrainCacheCommand extends Subcommand {
   }
 
   /// @param isEtcd whether the clients speak etcd's protocol
-  private static void putUnderLoad(Endpoints nodes, boolean isEtcd, int watchers, int requests)
+  private static void putUnderLoad(
+      Endpoints nodes, boolean isEtcd, int watchers, int valueBytes, int requests)
       throws InterruptedException {
     Duration round = Duration.ofSeconds(1);
     int keys = Math.min(requests, 2000);
     // The second connection goes to the follower, which forwards its puts.
     Load load =
         new Load(
-            isEtcd, CLIENTS, isEtcd ? 2 : 1, keys, 16, 256, 10, 1, watchers, Duration.ZERO, round);
+            isEtcd,
+            CLIENTS,
+            isEtcd ? nodes.all().size() : 1,
+            keys,
+            16,
+            valueBytes,
+            10,
+            1,
+            watchers,
+            Duration.ZERO,
+            round);
     Deadline deadline = Deadline.after(LOAD_TIME_MAX);
     for (long done = 0; done < requests && !deadline.isOver(); ) {
       try {
@@ -218,7 +273,8 @@ final class TrainCacheCommand extends Subcommand {
     }
   }
 
-  private static NodeSettings settings(Path data, Ports ports, int index, NodeTls tls) {
+  private static NodeSettings settings(
+      Path data, Ports ports, int index, @Nullable NodeTls tls, int snapshotBytes) {
     SortedMap<NodeId, Address> peers = new TreeMap<>();
     for (int i = 0; i < ports.nodes(); i++) {
       peers.put(id(i), new Address(Ports.HOST, ports.client(i)));
@@ -237,7 +293,7 @@ final class TrainCacheCommand extends Subcommand {
         false,
         true,
         false,
-        64 << 20,
+        snapshotBytes,
         data.resolve("ready-" + index),
         tls,
         EtcdSettings.DEFAULT);
