@@ -128,7 +128,7 @@ final class Inbox {
 
   private static long size(Message message) {
     if (message instanceof Message.WithChunk part) {
-      return part.chunk().data().length;
+      return part.chunk().length();
     }
     if (message instanceof Message.EntriesReply reply) {
       return Entry.size(reply.entries());

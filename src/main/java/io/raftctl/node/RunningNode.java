@@ -64,6 +64,7 @@ public final class RunningNode implements AutoCloseable {
   private final SyncThread syncThread;
   private final ExecutorService saving;
   private final ExecutorService moving;
+  private final ExecutorService loading;
   private final ExecutorService writing;
   private final ValueStore values;
   private final Snapshots snapshots;
@@ -158,6 +159,7 @@ public final class RunningNode implements AutoCloseable {
         asyncApplier == null ? new InlineApplier(sessions, pending, applied) : asyncApplier;
     this.saving = background("save-" + config.id());
     this.moving = background("snapshots-" + config.id());
+    this.loading = background("load-" + config.id());
     this.snapshots =
         new Snapshots(
             config.id(),
@@ -165,7 +167,7 @@ public final class RunningNode implements AutoCloseable {
             sessions,
             values,
             new Snapshots.Environment(
-                guarded(saving), guarded(moving), transport, inbox::put, listener.log()));
+                guarded(saving), guarded(moving), loading, transport, inbox::put, listener.log()));
     Memory memory = Memory.of(sessions, heapBytes);
     this.loop =
         new NodeLoop(
@@ -244,6 +246,8 @@ public final class RunningNode implements AutoCloseable {
       syncThread.close();
       saving.close();
       moving.close();
+      snapshots.received().cancelLoad();
+      loading.close();
       writing.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -1,8 +1,7 @@
 package io.raftctl.raft;
 
-import java.util.Arrays;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /// A part of a snapshot on its way to another node.
 ///
@@ -10,32 +9,35 @@ import org.jspecify.annotations.Nullable;
 /// @param data empty only at the end of the snapshot: then the leader asks whether the receiver has
 ///   installed it
 /// @param checksum CRC32C of `data`
-public record SnapshotChunk(Snapshot snapshot, long position, byte[] data, int checksum) {
+public record SnapshotChunk(Snapshot snapshot, long position, ByteBuffer data, int checksum) {
   /// @throws IllegalArgumentException if the part lies outside of the snapshot
   public SnapshotChunk {
-    if (position < 0 || position + data.length > snapshot.bytes()) {
+    if (position < 0 || position + data.remaining() > snapshot.bytes()) {
       throw new IllegalArgumentException(
-          "bytes %d to %d of a %s".formatted(position, position + data.length, snapshot));
+          "bytes %d to %d of a %s".formatted(position, position + data.remaining(), snapshot));
     }
   }
 
+  /// A view of the bytes with a position of its own.
   @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof SnapshotChunk same
-        && snapshot.equals(same.snapshot)
-        && position == same.position
-        && checksum == same.checksum
-        && Arrays.equals(data, same.data);
+  public ByteBuffer data() {
+    return data.duplicate();
   }
 
-  @Override
-  public int hashCode() {
-    return Objects.hash(snapshot, position, checksum);
+  public int length() {
+    return data.remaining();
+  }
+
+  /// Whether the bytes match their checksum.
+  public boolean isIntact() {
+    CRC32C crc = new CRC32C();
+    crc.update(data());
+    return (int) crc.getValue() == checksum;
   }
 
   @Override
   public String toString() {
     return "SnapshotChunk[snapshot=%s, position=%d, length=%d]"
-        .formatted(snapshot, position, data.length);
+        .formatted(snapshot, position, length());
   }
 }

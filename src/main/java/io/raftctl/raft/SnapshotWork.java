@@ -1,5 +1,6 @@
 package io.raftctl.raft;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public record SnapshotWork(
   public record Chunk(NodeId to, OptionalLong term, Snapshot snapshot, long position, int length) {
     /// The message with the bytes of this part.
     public Message.WithChunk message(NodeId from, byte[] data, int checksum) {
-      SnapshotChunk chunk = new SnapshotChunk(snapshot, position, data, checksum);
+      SnapshotChunk chunk = new SnapshotChunk(snapshot, position, ByteBuffer.wrap(data), checksum);
       return term.isPresent()
           ? new Message.InstallSnapshot(from, to, term.getAsLong(), chunk)
           : new Message.ChunkReply(from, to, chunk);

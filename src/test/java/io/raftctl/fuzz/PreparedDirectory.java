@@ -26,6 +26,7 @@ import io.raftctl.store.KeyValueStore;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -132,7 +133,7 @@ final class PreparedDirectory {
     PreparedDirectory other = withSnapshots("closed");
     var snapshot = other.snapshots.snapshots().getLast();
     byte[] half = other.snapshots.read(snapshot, 0, (int) snapshot.bytes() / 2);
-    made.snapshots.receiver().receive(3, snapshot, 0, half);
+    made.snapshots.receiver().receive(3, snapshot, 0, ByteBuffer.wrap(half));
     made.close();
     return made;
   }

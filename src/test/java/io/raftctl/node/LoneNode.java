@@ -90,7 +90,7 @@ final class LoneNode {
             machine,
             TestValues.of(storage.snapshots()),
             new Snapshots.Environment(
-                background::add, background::add, sent::addAll, next::add, _ -> {}));
+                background::add, background::add, _ -> {}, sent::addAll, next::add, _ -> {}));
     Syncer syncer =
         turn -> {
           log.sync();

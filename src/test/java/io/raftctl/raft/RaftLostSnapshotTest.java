@@ -20,6 +20,7 @@ import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.repair.Damage.Prospect;
 import io.raftctl.raft.role.NodeRole;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
@@ -38,7 +39,7 @@ final class RaftLostSnapshotTest {
     List<Entry> entries = log(terms);
     byte[] bytes = encode(entries);
     Snapshot snapshot = new Snapshot(entries.getLast().id(), bytes.length, crc(bytes));
-    return new SnapshotChunk(snapshot, 0, bytes, crc(bytes));
+    return new SnapshotChunk(snapshot, 0, ByteBuffer.wrap(bytes), crc(bytes));
   }
 
   /// Node 1 of three, which voted for node 2 in term 1. Its log begins after 3@1 and holds 4@1.

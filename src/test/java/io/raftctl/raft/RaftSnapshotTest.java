@@ -13,6 +13,7 @@ import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class RaftSnapshotTest {
     byte[] data = Arrays.copyOfRange(bytes, from, Math.min(to, bytes.length));
     Snapshot snapshot = new Snapshot(entries.getLast().id(), bytes.length, crc(bytes));
     return new Message.InstallSnapshot(
-        id(2), id(1), term, new SnapshotChunk(snapshot, from, data, crc(data)));
+        id(2), id(1), term, new SnapshotChunk(snapshot, from, ByteBuffer.wrap(data), crc(data)));
   }
 
   private static Message.InstallSnapshot whole(long term, String terms) {
@@ -92,12 +93,12 @@ class RaftSnapshotTest {
   void transferUsesTheWholeWindow() {
     RaftConfig.Limits limits = new RaftConfig.Limits(4, 8, 10_000, 10_000);
     CoreCluster cluster = compacted(limits);
-    assertThat(nextChunk(cluster).data()).hasSize(4);
+    assertThat(nextChunk(cluster).length()).isEqualTo(4);
     cluster.deliver(CoreCluster.to(3));
     cluster.deliver(CoreCluster.sentBy(3));
     long sent =
         cluster.take(CoreCluster.every(Message.InstallSnapshot.class)).stream()
-            .mapToLong(it -> ((Message.InstallSnapshot) it).chunk().data().length)
+            .mapToLong(it -> ((Message.InstallSnapshot) it).chunk().length())
             .sum();
     assertThat(sent).isEqualTo(limits.inflightBytesMax());
   }

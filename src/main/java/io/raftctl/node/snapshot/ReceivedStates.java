@@ -12,6 +12,7 @@ import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.IncomingReader;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -21,14 +22,16 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /// Loads the snapshots that a node has received, and hands their states to the applier.
 ///
-/// A snapshot is usually loaded before the core learns of it. If the node's own state is large,
-/// both might not fit into the heap. Then the snapshot is only verified at first. When the core
-/// installs it, the applier discards the old state, and waits until the new one is loaded.
+/// A snapshot is usually loaded while it arrives, on a thread of its own. If the node's own state
+/// is large, both might not fit into the heap. Then the snapshot is only verified at first. When
+/// the core installs it, the applier discards the old state, and waits until the new one is loaded.
 public final class ReceivedStates {
   /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 50;
@@ -38,6 +41,7 @@ public final class ReceivedStates {
   private final ValueStore values;
   private final SnapshotSaver saver;
   private final Executor moving;
+  private final Executor loading;
 
   /// The snapshots that are not installed yet, by the index of their last entry.
   private final ConcurrentNavigableMap<Long, Received> received = new ConcurrentSkipListMap<>();
@@ -48,6 +52,9 @@ public final class ReceivedStates {
   /// The installed snapshot for which the applier waits, or null. Changed by the loop's thread.
   private volatile @Nullable EntryId awaited;
 
+  /// The load of the snapshot that is being received. Changed by the thread that receives.
+  private volatile @Nullable Load load;
+
   private volatile boolean isRetryDue;
   private int ticks;
 
@@ -55,41 +62,108 @@ public final class ReceivedStates {
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Received(byte[] configuration, @Nullable AppliedState state, ValueLoader loader) {}
 
+  private record Load(IncomingReader reader, FutureTask<Received> task) {
+    /// Waits for the result. If no other thread has begun the load, this one does it.
+    Received await() throws IOException {
+      task.run();
+      try {
+        return task.get();
+      } catch (InterruptedException e) {
+        throw new AssertionError("threads that use a disk are not interrupted", e);
+      } catch (ExecutionException e) {
+        switch (e.getCause()) {
+          case IOException failure -> throw failure;
+          case RuntimeException failure -> throw failure;
+          case Error failure -> throw failure;
+          case null, default -> throw new AssertionError("a load throws nothing else", e);
+        }
+      }
+    }
+  }
+
   ReceivedStates(
       SnapshotStore store,
       SessionMachine machine,
       ValueStore values,
       SnapshotSaver saver,
-      Executor moving) {
+      Snapshots.Environment environment) {
     this.store = store;
     this.machine = machine;
     this.values = values;
     this.saver = saver;
-    this.moving = moving;
+    this.moving = environment.moving();
+    this.loading = environment.loading();
+  }
+
+  /// Begins to load a partly received snapshot, unless that is in progress. The thread that
+  /// receives calls it.
+  void loadAhead(Snapshot snapshot) {
+    if (currentLoad() == null && store.receiver().isReadable()) {
+      loading.execute(newLoad(snapshot).task);
+    }
+  }
+
+  /// Ends a load that waits for more parts. Any thread may call this.
+  public void cancelLoad() {
+    Load current = currentLoad();
+    if (current != null) {
+      current.reader.cancel();
+    }
   }
 
   /// Verifies a complete snapshot and adds it to the directory, on the thread that receives.
   void finish(Snapshot snapshot) throws IOException {
+    Load begun = currentLoad();
+    Received loaded;
+    try {
+      loaded = store.receiver().finish(() -> (begun == null ? newLoad(snapshot) : begun).await());
+    } catch (IOException e) {
+      if (begun != null) {
+        discard(begun);
+      }
+      throw e;
+    } finally {
+      load = null;
+    }
+    publish(loaded);
+    received.put(snapshot.last().index(), loaded);
+  }
+
+  /// A load may succeed although the sync fails. One that fails removes its own files.
+  private static void discard(Load ended) {
+    try {
+      ended.await().loader.discard();
+    } catch (IOException | StorageException e) {
+      // The caller reports the failure.
+    }
+  }
+
+  private @Nullable Load currentLoad() {
+    Load current = load;
+    return current == null || current.reader.isCancelled() ? null : current;
+  }
+
+  private Load newLoad(Snapshot snapshot) {
     StoreMachine keys = machine.store();
     boolean loadsLater =
         awaited != null || (keys != null && keys.heapBytes() > values.options().oldStateBytesMax());
+    IncomingReader incoming = store.receiver().newReader();
+    Load created = new Load(incoming, new FutureTask<>(() -> read(incoming, snapshot, loadsLater)));
+    load = created;
+    return created;
+  }
+
+  private Received read(IncomingReader incoming, Snapshot snapshot, boolean loadsLater)
+      throws IOException {
     ValueLoader loader = new ValueLoader(values);
-    Received loaded;
     try {
-      loaded =
-          store
-              .receiver()
-              .load(
-                  reader ->
-                      loadsLater
-                          ? verified(reader, loader)
-                          : loadedInPlace(snapshot, reader, loader));
+      return incoming.load(
+          reader ->
+              loadsLater ? verified(reader, loader) : loadedInPlace(snapshot, reader, loader));
     } catch (IOException | StorageException e) {
       loader.discard();
       throw e;
     }
-    publish(loaded);
-    received.put(snapshot.last().index(), loaded);
   }
 
   private void publish(Received loaded) throws IOException {

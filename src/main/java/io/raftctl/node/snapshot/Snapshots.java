@@ -42,10 +42,16 @@ public final class Snapshots {
   ///
   /// @param saving writes snapshots, one after another
   /// @param moving handles chunks, one after another; never waits for `saving`
+  /// @param loading loads a snapshot while it arrives. `moving` runs a task that it has not begun
   /// @param inbox takes inputs for the core, from any thread
   /// @param log takes lines for the operator, from any thread
   public record Environment(
-      Executor saving, Executor moving, Transport transport, Consumer<Input> inbox, NodeLog log) {}
+      Executor saving,
+      Executor moving,
+      Executor loading,
+      Transport transport,
+      Consumer<Input> inbox,
+      NodeLog log) {}
 
   private final NodeId self;
   private final NodeStorage storage;
@@ -77,7 +83,7 @@ public final class Snapshots {
     this.values = values;
     this.environment = environment;
     this.saver = new SnapshotSaver(storage, values, environment, this::report);
-    this.received = new ReceivedStates(store, machine, values, saver, environment.moving);
+    this.received = new ReceivedStates(store, machine, values, saver, environment);
   }
 
   public SnapshotSaver saver() {
@@ -164,12 +170,11 @@ public final class Snapshots {
     NodeId from = message.from();
     SnapshotChunk chunk = message.chunk();
     Snapshot snapshot = chunk.snapshot();
-    if (Entry.checksum(chunk.data()) != chunk.checksum()) {
+    if (!chunk.isIntact()) {
       report("a chunk of a snapshot from node " + from + " is damaged; it is sent again");
       return;
     }
     try {
-
       if (store.receiver().has(snapshot)) {
         reportReceived(from, snapshot.last());
         return;
@@ -184,6 +189,7 @@ public final class Snapshots {
         finish(from, snapshot);
       } else if (stored >= 0) {
         reportStored(from, snapshot, stored);
+        received.loadAhead(snapshot);
       }
     } catch (SnapshotDamagedException e) {
       report("a snapshot from node " + from + " is damaged: " + e.getMessage());

@@ -35,6 +35,10 @@ public final class CheckpointFormat {
 
   /// A part of a value.
   record Reference(ValuePlace place, int from, int count) {
+    boolean isWhole() {
+      return count == place.length();
+    }
+
     void write(ByteBuffer target) {
       target.putInt(REFERENCE).putInt(place.file()).putInt(place.offset());
       target.putInt(place.length()).putInt(place.checksum()).putInt(from).putInt(count);

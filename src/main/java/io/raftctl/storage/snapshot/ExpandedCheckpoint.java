@@ -6,6 +6,8 @@ import io.raftctl.storage.values.ValueReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,9 @@ final class ExpandedCheckpoint {
   private byte[] value = {};
 
   private @Nullable ValuePlace valuePlace;
+
+  /// The values that lie in the current chunk as a whole, one after another.
+  private ByteBuffer wholeValues = ByteBuffer.allocate(0);
 
   ExpandedCheckpoint(Disk disk, String name, Checkpoint checkpoint, ValueReader values) {
     this.disk = disk;
@@ -76,7 +81,7 @@ final class ExpandedCheckpoint {
           @Override
           public void reference(CheckpointFormat.Reference reference) throws IOException {
             ValuePlace place = reference.place();
-            if (reference.count() == place.length()) {
+            if (reference.isWhole()) {
               data.add(place.checksum(), place.length());
             } else {
               data.add(ByteBuffer.wrap(value(place), reference.from(), reference.count()));
@@ -93,6 +98,8 @@ final class ExpandedCheckpoint {
     ByteBuffer target = part.capacity() < needed ? ByteBuffer.allocate(needed) : part.clear();
     part = ByteBuffer.allocate(0); // A failure must not leave half a chunk.
     target.position(SnapshotFormat.CHUNK_HEAD);
+    List<ValuePlace> places = new ArrayList<>();
+    List<Integer> positions = new ArrayList<>();
     readRecords(
         chunk,
         new CheckpointFormat.Records() {
@@ -103,12 +110,33 @@ final class ExpandedCheckpoint {
 
           @Override
           public void reference(CheckpointFormat.Reference reference) throws IOException {
-            target.put(value(reference.place()), reference.from(), reference.count());
+            if (reference.isWhole()) {
+              places.add(reference.place());
+              positions.add(target.position());
+              target.position(target.position() + reference.count());
+            } else {
+              target.put(value(reference.place()), reference.from(), reference.count());
+            }
           }
         });
+    insertValues(places, positions, target);
     SnapshotFormat.sealChunk(target, chunk.section(), chunk.snapshotPosition());
     part = target.flip();
     partPosition = chunk.snapshotPosition();
+  }
+
+  private void insertValues(List<ValuePlace> places, List<Integer> positions, ByteBuffer target)
+      throws IOException {
+    if (wholeValues.capacity() < target.capacity()) {
+      wholeValues = ByteBuffer.allocate(target.capacity());
+    }
+    values.read(places, wholeValues.clear());
+    int from = 0;
+    for (int at = 0; at < places.size(); at++) {
+      int length = places.get(at).length();
+      target.put(positions.get(at), wholeValues, from, length);
+      from += length;
+    }
   }
 
   private void readRecords(Checkpoint.Chunk chunk, CheckpointFormat.Records records)

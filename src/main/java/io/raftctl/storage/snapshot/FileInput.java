@@ -7,10 +7,16 @@ import java.nio.ByteBuffer;
 
 /// Reads a file from its beginning.
 final class FileInput extends InputStream {
-  private final Disk.File file;
+  /// Reads as [Disk.File#read] does, but may return fewer bytes before the end.
+  @FunctionalInterface
+  interface Source {
+    int read(ByteBuffer target, long position) throws IOException;
+  }
+
+  private final Source file;
   private long position;
 
-  FileInput(Disk.File file) {
+  FileInput(Source file) {
     this.file = file;
   }
 

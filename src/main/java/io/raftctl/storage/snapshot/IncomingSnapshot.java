@@ -33,6 +33,8 @@ final class IncomingSnapshot {
   /// node has requested all of them.
   private long term;
 
+  private @Nullable IncomingReader reader;
+
   private IncomingSnapshot(String name, Snapshot snapshot, Disk.File file, long stored) {
     this.name = name;
     this.snapshot = snapshot;
@@ -92,25 +94,53 @@ final class IncomingSnapshot {
   /// Stores a chunk if it begins at or before the end of the stored bytes.
   ///
   /// @return how many bytes of the snapshot are stored now
-  long take(long fromTerm, long position, byte[] data) throws IOException {
+  long take(long fromTerm, long position, ByteBuffer data) throws IOException {
     term = Math.max(term, fromTerm);
-    long end = position + data.length;
+    long end = position + data.remaining();
     if (position <= stored && end > stored) {
       int known = (int) (stored - position);
-      file.write(ByteBuffer.wrap(data, known, data.length - known), stored);
+      file.write(data.slice(data.position() + known, data.remaining() - known), stored);
       stored = end;
       if (stored - syncedUpTo >= SYNC_BYTES) {
         sync();
       }
+      if (reader != null) {
+        reader.stored(stored);
+      }
     }
     return stored;
+  }
+
+  /// Whether a later sync makes exactly those bytes durable that a reader gets now.
+  boolean isReadable() {
+    return doubtfulUpTo == 0;
+  }
+
+  /// Cancels the previous reader.
+  IncomingReader newReader(SnapshotStore store) {
+    assert isReadable() : "the bytes are read only after they are written once more";
+    cancelReader();
+    reader = new IncomingReader(file, name, snapshot, store);
+    reader.stored(stored);
+    return reader;
+  }
+
+  private void cancelReader() {
+    if (reader != null) {
+      reader.cancel();
+    }
   }
 
   /// Returns once all stored bytes survive a crash.
   void sync() throws IOException {
     writeOnceMore();
     doubtfulUpTo = stored;
-    file.sync();
+    try {
+      file.sync();
+    } catch (IOException e) {
+      cancelReader();
+      throw e;
+    }
     doubtfulUpTo = 0;
     syncedUpTo = stored;
   }
@@ -127,6 +157,7 @@ final class IncomingSnapshot {
   }
 
   void close() throws IOException {
+    cancelReader();
     file.close();
   }
 }

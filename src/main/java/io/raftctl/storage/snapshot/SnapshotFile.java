@@ -42,7 +42,7 @@ public final class SnapshotFile {
 
   static InputStream openAsItIs(Disk disk, String name) throws IOException {
     Disk.File file = disk.open(name);
-    return new BufferedInputStream(new FileInput(file), BUFFER_BYTES) {
+    return new BufferedInputStream(new FileInput(file::read), BUFFER_BYTES) {
       @Override
       public void close() throws IOException {
         file.close();

@@ -90,10 +90,14 @@ public final class SnapshotFormat {
   static ByteBuffer headOfChunk(int section, long position, JoinedChecksum data) {
     ByteBuffer head = ByteBuffer.allocate(CHUNK_HEAD);
     head.putInt(4, (int) data.length()).putInt(8, section).putLong(12, position);
+    return head.putInt(0, checksumOfChunk(head, data));
+  }
+
+  static int checksumOfChunk(ByteBuffer head, JoinedChecksum data) {
     JoinedChecksum rest = new JoinedChecksum();
     rest.add(head.slice(4, CHUNK_HEAD - 4));
     rest.add(data);
-    return head.putInt(0, rest.value());
+    return rest.value();
   }
 
   /// Checks a chunk whose data end at the position of the buffer.

@@ -18,7 +18,7 @@ public final class SnapshotReader {
   private final InputStream source;
   private final String name;
   private final CRC32C crc = new CRC32C();
-  private final CRC32C whole = new CRC32C();
+  private final JoinedChecksum whole = new JoinedChecksum();
   private final SnapshotHeader header;
   private final boolean isCheckpoint;
   private long position;
@@ -133,7 +133,7 @@ public final class SnapshotReader {
 
   /// Reads only the header and the trailer of a file.
   static Snapshot peek(Disk.File file, String name) throws IOException {
-    SnapshotReader front = new SnapshotReader(new FileInput(file), name, true);
+    SnapshotReader front = new SnapshotReader(new FileInput(file::read), name, true);
     long bytes = file.size();
     ByteBuffer trailer = ByteBuffer.allocate(SnapshotFormat.TRAILER);
     long begin = Math.max(0, bytes - SnapshotFormat.TRAILER);
@@ -173,7 +173,7 @@ public final class SnapshotReader {
   /// Reads the next chunk into `chunk`.
   private void nextChunk() throws IOException {
     long begin = position;
-    int wholeBefore = (int) whole.getValue();
+    int wholeBefore = whole.value();
     byte[] head = bytes(SnapshotFormat.CHUNK_HEAD);
     ByteBuffer fields = ByteBuffer.wrap(head);
     int checksum = fields.getInt();
@@ -184,10 +184,10 @@ public final class SnapshotReader {
     }
     byte[] data = chunk.capacity() < length ? new byte[length] : chunk.array();
     read(data, length);
-    crc.reset();
-    crc.update(head, 4, head.length - 4);
-    crc.update(data, 0, length);
-    if ((int) crc.getValue() != checksum || fields.getLong(12) != begin) {
+    JoinedChecksum ofData = new JoinedChecksum();
+    ofData.add(ByteBuffer.wrap(data, 0, length));
+    whole.add(ofData);
+    if (SnapshotFormat.checksumOfChunk(fields, ofData) != checksum || fields.getLong(12) != begin) {
       throw new SnapshotDamagedException(name, begin, "the checksum of a chunk does not match");
     }
     section = fields.getInt(8);
@@ -226,6 +226,7 @@ public final class SnapshotReader {
   private byte[] bytes(int length) throws IOException {
     byte[] bytes = new byte[length];
     read(bytes, length);
+    whole.add(ByteBuffer.wrap(bytes));
     return bytes;
   }
 
@@ -234,7 +235,7 @@ public final class SnapshotReader {
       if (source.readNBytes(bytes, 0, length) < length) {
         throw damaged("the file ends too early");
       }
-      whole.update(bytes, 0, length);
+
       position += length;
     } catch (SnapshotDamagedException e) {
       throw e;

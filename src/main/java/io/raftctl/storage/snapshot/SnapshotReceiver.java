@@ -2,9 +2,9 @@ package io.raftctl.storage.snapshot;
 
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
-import io.raftctl.storage.snapshot.SnapshotStore.Loaded;
 import io.raftctl.storage.values.ValueFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,12 @@ public final class SnapshotReceiver {
 
   /// The last snapshot that became a checkpoint. The store knows it only by its last entry.
   private @Nullable Snapshot converted;
+
+  /// Waits for the result of [IncomingReader#load].
+  @FunctionalInterface
+  public interface Loading<T> {
+    T await() throws IOException;
+  }
 
   SnapshotReceiver(Disk disk, SnapshotStore store) {
     this.disk = disk;
@@ -59,7 +65,8 @@ public final class SnapshotReceiver {
   ///   same leader, it is ignored unless its snapshot is newer
   /// @return how many bytes of the snapshot are stored now; -1 if the part belongs to another
   ///   snapshot and was ignored
-  public long receive(long term, Snapshot snapshot, long position, byte[] data) throws IOException {
+  public long receive(long term, Snapshot snapshot, long position, ByteBuffer data)
+      throws IOException {
     IncomingSnapshot current = incoming;
     if (current == null || !current.snapshot().equals(snapshot)) {
       if (current != null && !current.isReplacedBy(term, snapshot)) {
@@ -72,19 +79,24 @@ public final class SnapshotReceiver {
     return current.take(term, position, data);
   }
 
-  /// Syncs, verifies and loads the completely received snapshot. [#publish] or
+  /// Whether [#newReader] may be called. After a restart or a failed sync, that needs a sync.
+  public boolean isReadable() {
+    return current().isReadable();
+  }
+
+  /// A reader of the snapshot that is being received. It replaces the previous one.
+  public IncomingReader newReader() {
+    return current().newReader(store);
+  }
+
+  /// Syncs the completely received snapshot, and waits until it is loaded. [#publish] or
   /// [#publishAsValueFile] follows.
   ///
   /// @throws SnapshotDamagedException if it is not intact; then it has to be received again
-  public <T> T load(SnapshotStore.Loader<T> loader) throws IOException {
-    IncomingSnapshot received = complete();
-    received.sync();
+  public <T> T finish(Loading<T> loading) throws IOException {
+    current().sync();
     try {
-      Loaded<T> loaded = store.read(received.name(), loader);
-      if (!loaded.snapshot().equals(received.snapshot())) {
-        throw new SnapshotDamagedException(received.name(), 0, "it is not the announced snapshot");
-      }
-      return loaded.value();
+      return loading.await();
     } catch (SnapshotDamagedException e) {
       abandon();
       throw e;
@@ -93,7 +105,7 @@ public final class SnapshotReceiver {
 
   /// Adds the loaded snapshot to the store.
   public void publish() throws IOException {
-    IncomingSnapshot received = complete();
+    IncomingSnapshot received = current();
     end();
     store.publish(received.name(), received.snapshot(), null);
   }
@@ -106,7 +118,7 @@ public final class SnapshotReceiver {
   /// @param checkpoint writes the loaded state, as for [SnapshotStore#saveCheckpoint]
   public void publishAsValueFile(int number, byte[] configuration, SnapshotStore.Body checkpoint)
       throws IOException {
-    IncomingSnapshot received = complete();
+    IncomingSnapshot received = current();
     Snapshot snapshot = received.snapshot();
     String temporary = SnapshotNames.TEMPORARY_OF_RECEIVED;
     Checkpoint written =
@@ -119,8 +131,8 @@ public final class SnapshotReceiver {
     converted = snapshot;
   }
 
-  private IncomingSnapshot complete() {
-    return Objects.requireNonNull(incoming, "a snapshot has been received");
+  private IncomingSnapshot current() {
+    return Objects.requireNonNull(incoming, "a snapshot is being received");
   }
 
   /// Whether a snapshot was received in part, and another one on this disk has all its entries. The

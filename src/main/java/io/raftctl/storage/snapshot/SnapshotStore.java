@@ -418,13 +418,13 @@ public final class SnapshotStore {
     }
   }
 
-  <T> Loaded<T> read(String name, Loader<T> loader) throws IOException {
+  private <T> Loaded<T> read(String name, Loader<T> loader) throws IOException {
     try (InputStream input = SnapshotFile.openAsItIs(disk, name)) {
       return read(input, name, loader);
     }
   }
 
-  private <T> Loaded<T> read(InputStream input, String name, Loader<T> loader) throws IOException {
+  <T> Loaded<T> read(InputStream input, String name, Loader<T> loader) throws IOException {
     SnapshotReader reader =
         new SnapshotReader(input, disk + "/" + name, SnapshotNames.isName(name));
     requireOwn(reader);

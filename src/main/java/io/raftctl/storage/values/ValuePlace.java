@@ -23,6 +23,11 @@ public record ValuePlace(int file, int offset, int length, int checksum)
     return value.length == length && checksumOf(value) == checksum;
   }
 
+  /// Whether this value begins where another one ends.
+  boolean follows(ValuePlace other) {
+    return file == other.file && offset == (long) other.offset + other.length;
+  }
+
   @Override
   public int compareTo(ValuePlace other) {
     return ORDER.compare(this, other);

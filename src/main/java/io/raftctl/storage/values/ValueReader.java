@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.zip.CRC32C;
@@ -38,6 +39,49 @@ public final class ValueReader implements AutoCloseable {
       throw new CorruptValueException(disk, place, MISMATCH);
     }
     return value;
+  }
+
+  /// Appends values to a buffer. Values that follow each other in a file take one read together.
+  ///
+  /// @throws CorruptValueException if a value is not intact
+  public void read(List<ValuePlace> places, ByteBuffer target) throws IOException {
+    int first = 0;
+    for (int next = 1; next <= places.size(); next++) {
+      if (next == places.size() || !places.get(next).follows(places.get(next - 1))) {
+        List<ValuePlace> adjacent = places.subList(first, next);
+        if (!tryRead(adjacent, target)) {
+          for (ValuePlace place : adjacent) {
+            target.put(read(place)); // This finds out which one is corrupt.
+          }
+        }
+        first = next;
+      }
+    }
+  }
+
+  /// @return whether all values are intact. Otherwise the buffer keeps its position
+  private boolean tryRead(List<ValuePlace> adjacent, ByteBuffer target) {
+    ValuePlace first = adjacent.getFirst();
+    int length = adjacent.getLast().offset() - first.offset() + adjacent.getLast().length();
+    ByteBuffer all = target.slice(target.position(), length);
+    try {
+      if (shared(first.file()).read(all, first.offset()) < length) {
+        return false;
+      }
+    } catch (IOException e) {
+      return false;
+    }
+    CRC32C crc = new CRC32C();
+    for (ValuePlace place : adjacent) {
+      int from = place.offset() - first.offset();
+      crc.reset();
+      crc.update(all.limit(from + place.length()).position(from));
+      if ((int) crc.getValue() != place.checksum()) {
+        return false;
+      }
+    }
+    target.position(target.position() + length);
+    return true;
   }
 
   /// Verifies a value, and returns a stream that never has all of a long value in memory.

@@ -32,6 +32,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.ConfigurationFormat;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ final class MessageCodec {
   static long sizeOf(Message message) {
     long bytes = MESSAGE_BYTES;
     if (message instanceof Message.WithChunk part) {
-      bytes += part.chunk().data().length;
+      bytes += part.chunk().length();
     }
     if (message instanceof Message.AppendEntries append) {
       bytes += Entry.size(append.entries());
@@ -311,8 +312,8 @@ final class MessageCodec {
     Snapshot snapshot =
         new Snapshot(id(wire.getLast()), number(wire.getBytes(), "length"), wire.getChecksum());
     long position = number(wire.getPosition(), "position");
-    byte[] data = wire.getData().toByteArray();
-    if (data.length == 0 && position < snapshot.bytes()) {
+    ByteBuffer data = wire.getData().asReadOnlyByteBuffer();
+    if (!data.hasRemaining() && position < snapshot.bytes()) {
       throw new IllegalArgumentException("an empty chunk in the middle of a snapshot");
     }
     SnapshotChunk chunk = new SnapshotChunk(snapshot, position, data, wire.getDataChecksum());

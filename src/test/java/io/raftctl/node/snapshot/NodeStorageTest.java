@@ -24,9 +24,11 @@ import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.offline.Verification;
+import io.raftctl.storage.snapshot.IncomingReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.store.KeyValueStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -166,8 +168,10 @@ final class NodeStorageTest {
     try (FileDisk disk = FileDisk.open(folder);
         NodeStorage storage = open(disk)) {
       storage.recover(machine, TestValues.of(storage.snapshots()));
-      storage.snapshots().receiver().receive(3, snapshot, 0, intact);
-      var _ = storage.snapshots().receiver().load(AppliedState.loader(machine));
+      storage.snapshots().receiver().receive(3, snapshot, 0, ByteBuffer.wrap(intact));
+      IncomingReader reader = storage.snapshots().receiver().newReader();
+      var _ =
+          storage.snapshots().receiver().finish(() -> reader.load(AppliedState.loader(machine)));
       storage.snapshots().receiver().publish();
       storage.snapshots().removeOld();
     }

@@ -27,6 +27,7 @@ import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.store.KeyValueStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -59,7 +60,7 @@ class SnapshotsTest {
             machine,
             TestValues.of(store),
             new Snapshots.Environment(
-                Runnable::run, Runnable::run, _ -> {}, inbox::add, lines::add));
+                Runnable::run, Runnable::run, _ -> {}, _ -> {}, inbox::add, lines::add));
 
     /// A state of some size.
     AppliedState state(long index) {
@@ -107,7 +108,10 @@ class SnapshotsTest {
       crc.update(bytes);
       Message.InstallSnapshot chunk =
           new Message.InstallSnapshot(
-              LEADER, SELF, 1, new SnapshotChunk(snapshot, 0, bytes, (int) crc.getValue()));
+              LEADER,
+              SELF,
+              1,
+              new SnapshotChunk(snapshot, 0, ByteBuffer.wrap(bytes), (int) crc.getValue()));
       snapshots.carryOut(new SnapshotWork(null, 0, List.of(), List.of(chunk), false));
     }
   }

@@ -78,7 +78,7 @@ final class ValueNode {
     applier = new InlineApplier(machine, new PendingRequests(), storage.recover(machine, values));
     var threads =
         new Snapshots.Environment(
-            background::add, background::add, sent::addAll, _ -> {}, lines::add);
+            background::add, background::add, _ -> {}, sent::addAll, _ -> {}, lines::add);
     snapshots = new Snapshots(SELF, storage, machine, values, threads);
   }
 

@@ -315,7 +315,7 @@ public final class CoreNode {
       incoming = new byte[0];
     }
     if (chunk.position() == incoming.length) {
-      ByteBuffer longer = ByteBuffer.allocate(incoming.length + chunk.data().length);
+      ByteBuffer longer = ByteBuffer.allocate(incoming.length + chunk.length());
       incoming = longer.put(incoming).put(chunk.data()).array();
     }
     if (incoming.length < snapshot.bytes()) {

@@ -75,7 +75,7 @@ final class Narrator {
                   .formatted(
                       part.chunk().snapshot().last(),
                       part.chunk().position(),
-                      part.chunk().position() + part.chunk().data().length,
+                      part.chunk().position() + part.chunk().length(),
                       part.chunk().snapshot().bytes());
           case Message.SnapshotStored reply ->
               "up to %s, %s bytes".formatted(reply.last(), reply.position());

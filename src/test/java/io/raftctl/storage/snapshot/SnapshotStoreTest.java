@@ -52,8 +52,9 @@ final class SnapshotStoreTest {
   }
 
   private static byte[] finish(SnapshotStore store) throws IOException {
-    byte[] state = store.receiver().load(SnapshotStoreTest::load);
-    store.receiver().publish();
+    SnapshotReceiver receiver = store.receiver();
+    byte[] state = receiver.finish(() -> receiver.newReader().load(SnapshotStoreTest::load));
+    receiver.publish();
     return state;
   }
 
@@ -199,7 +200,9 @@ final class SnapshotStoreTest {
   private static void receive(SnapshotStore store, long index) throws IOException {
     SimulatedDisk peer = new SimulatedDisk("peer", new SplittableRandom(3));
     Snapshot snapshot = save(SnapshotStore.open(peer, CLUSTER), index);
-    store.receiver().receive(1, snapshot, 0, peer.contents(SnapshotNames.name(at(index))));
+    store
+        .receiver()
+        .receive(1, snapshot, 0, ByteBuffer.wrap(peer.contents(SnapshotNames.name(at(index)))));
     finish(store);
   }
 
@@ -304,14 +307,17 @@ final class SnapshotStoreTest {
     int half = bytes.length / 2;
 
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
-    assertThat(store.receiver().receive(2, snapshot, 0, Arrays.copyOf(bytes, half)))
+    assertThat(
+            store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(Arrays.copyOf(bytes, half))))
         .isEqualTo(half);
-    assertThat(store.receiver().receive(1, new Snapshot(at(5), 9, 9), 0, new byte[9]))
+    assertThat(
+            store.receiver().receive(1, new Snapshot(at(5), 9, 9), 0, ByteBuffer.wrap(new byte[9])))
         .isEqualTo(-1);
     disk.kill();
     SnapshotStore again = SnapshotStore.open(disk, CLUSTER);
     byte[] rest = Arrays.copyOfRange(bytes, half - 7, bytes.length); // Some bytes are repeated.
-    assertThat(again.receiver().receive(3, snapshot, half - 7, rest)).isEqualTo(bytes.length);
+    assertThat(again.receiver().receive(3, snapshot, half - 7, ByteBuffer.wrap(rest)))
+        .isEqualTo(bytes.length);
     assertThat(finish(again)).isEqualTo(state(10));
     assertThat(start(disk, 0)).isEqualTo(10);
   }
@@ -326,10 +332,12 @@ final class SnapshotStoreTest {
     int half = bytes.length / 2;
     byte[] rest = Arrays.copyOfRange(bytes, half, bytes.length);
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
-    assertThat(store.receiver().receive(2, snapshot, half, rest)).isZero();
-    assertThat(store.receiver().receive(2, snapshot, 0, Arrays.copyOf(bytes, half)))
+    assertThat(store.receiver().receive(2, snapshot, half, ByteBuffer.wrap(rest))).isZero();
+    assertThat(
+            store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(Arrays.copyOf(bytes, half))))
         .isEqualTo(half);
-    assertThat(store.receiver().receive(2, snapshot, half, rest)).isEqualTo(bytes.length);
+    assertThat(store.receiver().receive(2, snapshot, half, ByteBuffer.wrap(rest)))
+        .isEqualTo(bytes.length);
     assertThat(finish(store)).isEqualTo(state(10));
   }
 
@@ -339,13 +347,13 @@ final class SnapshotStoreTest {
     Snapshot older = new Snapshot(at(10), 9, 1);
     Snapshot newer = new Snapshot(at(20), 9, 2);
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
-    assertThat(store.receiver().receive(2, older, 0, new byte[5])).isEqualTo(5);
-    assertThat(store.receiver().receive(2, newer, 0, new byte[4])).isEqualTo(4);
-    assertThat(store.receiver().receive(2, older, 5, new byte[4])).isEqualTo(-1);
-    assertThat(store.receiver().receive(2, newer, 4, new byte[1])).isEqualTo(5);
-    assertThat(store.receiver().receive(3, older, 0, new byte[3])).isEqualTo(3);
-    assertThat(store.receiver().receive(2, newer, 5, new byte[4])).isEqualTo(-1);
-    assertThat(store.receiver().receive(3, older, 3, new byte[1])).isEqualTo(4);
+    assertThat(store.receiver().receive(2, older, 0, ByteBuffer.wrap(new byte[5]))).isEqualTo(5);
+    assertThat(store.receiver().receive(2, newer, 0, ByteBuffer.wrap(new byte[4]))).isEqualTo(4);
+    assertThat(store.receiver().receive(2, older, 5, ByteBuffer.wrap(new byte[4]))).isEqualTo(-1);
+    assertThat(store.receiver().receive(2, newer, 4, ByteBuffer.wrap(new byte[1]))).isEqualTo(5);
+    assertThat(store.receiver().receive(3, older, 0, ByteBuffer.wrap(new byte[3]))).isEqualTo(3);
+    assertThat(store.receiver().receive(2, newer, 5, ByteBuffer.wrap(new byte[4]))).isEqualTo(-1);
+    assertThat(store.receiver().receive(3, older, 3, ByteBuffer.wrap(new byte[1]))).isEqualTo(4);
   }
 
   @Test
@@ -356,10 +364,10 @@ final class SnapshotStoreTest {
     byte[] damaged = bytes.clone();
     damaged[100] ^= 1;
     SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
-    store.receiver().receive(2, snapshot, 0, damaged);
+    store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(damaged));
     assertThatThrownBy(() -> finish(store)).isInstanceOf(SnapshotDamagedException.class);
     assertThat(disk.contents()).isEmpty();
-    store.receiver().receive(2, snapshot, 0, bytes);
+    store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(bytes));
     finish(store);
     assertThat(start(disk, 0)).isEqualTo(10);
   }
@@ -375,11 +383,12 @@ final class SnapshotStoreTest {
     for (int seed = 1; seed <= 50; seed++) {
       SimulatedDisk failing = new SimulatedDisk("disk", new SplittableRandom(seed));
       SnapshotStore store = SnapshotStore.open(failing, CLUSTER);
-      store.receiver().receive(2, snapshot, 0, bytes);
+      store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(bytes));
       failing.failAfter(1);
       assertThatThrownBy(() -> finish(store)).hasMessageContaining("Input/output error (sync");
       SnapshotStore later = restarts ? SnapshotStore.open(failing, CLUSTER) : store;
-      assertThat(later.receiver().receive(2, snapshot, 0, bytes)).isEqualTo(bytes.length);
+      assertThat(later.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(bytes)))
+          .isEqualTo(bytes.length);
       finish(later);
       failing.crash();
       assertThat(start(failing, 0)).as("seed %d", seed).isEqualTo(10);
@@ -397,11 +406,12 @@ final class SnapshotStoreTest {
     for (byte[] sent : new byte[][] {damaged, bytes}) {
       SimulatedDisk failing = new SimulatedDisk("disk", new SplittableRandom(1));
       SnapshotStore store = SnapshotStore.open(failing, CLUSTER);
-      store.receiver().receive(2, snapshot, 0, sent);
+      store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(sent));
       failing.failAfter(2); // After the sync.
       assertThatThrownBy(() -> finish(store)).hasMessageContaining("Input/output error");
       assertThat(failing.contents()).singleElement().matches(SnapshotNames::isReceived);
-      assertThat(store.receiver().receive(2, snapshot, 0, bytes)).isEqualTo(bytes.length);
+      assertThat(store.receiver().receive(2, snapshot, 0, ByteBuffer.wrap(bytes)))
+          .isEqualTo(bytes.length);
       finish(store);
       assertThat(failing.contents()).containsExactly(SnapshotNames.name(at(10)));
     }
@@ -412,10 +422,14 @@ final class SnapshotStoreTest {
   void fileNameHasRoomForTheLargestNumbers() throws IOException {
     long largest = 1L << 59;
     Snapshot snapshot = new Snapshot(new EntryId(largest, largest), largest, -1);
-    SnapshotStore.open(disk, CLUSTER).receiver().receive(largest, snapshot, 0, new byte[] {1});
+    SnapshotStore.open(disk, CLUSTER)
+        .receiver()
+        .receive(largest, snapshot, 0, ByteBuffer.wrap(new byte[] {1}));
     assertThat(disk.contents()).singleElement().matches(SnapshotNames::isReceived);
     assertThat(
-            SnapshotStore.open(disk, CLUSTER).receiver().receive(largest, snapshot, 0, new byte[0]))
+            SnapshotStore.open(disk, CLUSTER)
+                .receiver()
+                .receive(largest, snapshot, 0, ByteBuffer.wrap(new byte[0])))
         .isEqualTo(1);
   }
 

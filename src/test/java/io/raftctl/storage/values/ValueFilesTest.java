@@ -86,4 +86,22 @@ class ValueFilesTest {
     files.removeUnused();
     assertThat(disk.list()).isEmpty();
   }
+
+  @Test
+  void joinedReadNamesTheCorruptValue() throws IOException {
+    List<byte[]> values = List.of(new byte[] {1}, new byte[] {2, 2}, new byte[] {3});
+    List<ValuePlace> places = new ValueWriter(files, 100, files::release).write(values);
+    List<ValuePlace> wanted = List.of(places.get(2), places.get(0), places.get(1), places.get(2));
+    ByteBuffer target = ByteBuffer.allocate(5);
+    files.reader().read(wanted, target);
+    assertThat(target.array()).containsExactly(3, 1, 2, 2, 3);
+
+    try (Disk.File file = disk.open(ValueFiles.name(2))) {
+      file.write(ByteBuffer.allocate(1), 2);
+    }
+
+    assertThatThrownBy(() -> files.reader().read(wanted, target.clear()))
+        .isInstanceOf(CorruptValueException.class)
+        .hasMessageEndingWith("values-00000002, byte 1: the checksum of a value does not match");
+  }
 }

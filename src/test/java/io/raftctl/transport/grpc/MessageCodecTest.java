@@ -23,6 +23,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -56,13 +57,18 @@ class MessageCodecTest {
             TWO,
             3,
             new SnapshotChunk(
-                new Snapshot(new EntryId(2, 9), 1L << 40, -1), 5, new byte[] {1}, -2)),
+                new Snapshot(new EntryId(2, 9), 1L << 40, -1),
+                5,
+                ByteBuffer.wrap(new byte[] {1}),
+                -2)),
         new Message.InstallSnapshot(
             ONE,
             TWO,
             3,
-            new SnapshotChunk(new Snapshot(new EntryId(2, 9), 77, 5), 77, new byte[0], 0)),
-        new Message.ChunkReply(ONE, TWO, new SnapshotChunk(SNAPSHOT, 0, new byte[] {1}, -2)),
+            new SnapshotChunk(
+                new Snapshot(new EntryId(2, 9), 77, 5), 77, ByteBuffer.wrap(new byte[0]), 0)),
+        new Message.ChunkReply(
+            ONE, TWO, new SnapshotChunk(SNAPSHOT, 0, ByteBuffer.wrap(new byte[] {1}), -2)),
         new Message.SnapshotStored(ONE, TWO, 3, new EntryId(2, 9), 1L << 39),
         new Message.AppendAccepted(ONE, TWO, 3, 11, 12, true),
         new Message.AppendAccepted(ONE, TWO, 3, 11, 14, true),

@@ -20,6 +20,7 @@ import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,10 @@ class PeerLanesTest {
           new Message.AppendEntries(ONE, TWO, 1, EntryId.NONE, List.of(entry, entry(2)), 0));
       messages.add(
           new Message.InstallSnapshot(
-              ONE, TWO, 1, new SnapshotChunk(new Snapshot(LAST, 3, 0), 0, new byte[3], 0)));
+              ONE,
+              TWO,
+              1,
+              new SnapshotChunk(new Snapshot(LAST, 3, 0), 0, ByteBuffer.allocate(3), 0)));
       messages.add(new Message.Heartbeat(ONE, TWO, 1, i, 0));
       messages.add(new Message.RequestVote(ONE, TWO, 1, LAST, false));
       messages.add(new Message.HeartbeatReply(ONE, TWO, 1, i, false));

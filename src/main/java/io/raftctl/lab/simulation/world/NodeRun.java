@@ -176,6 +176,7 @@ public final class NodeRun implements AutoCloseable {
         new Snapshots.Environment(
             action -> inBackground(saving, action),
             action -> inBackground(moving, action),
+            _ -> {}, // A load would block, so `moving` runs it after the last part.
             this::send,
             this::arrive,
             notes);
