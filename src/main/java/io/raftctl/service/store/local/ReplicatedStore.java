@@ -105,7 +105,9 @@ public final class ReplicatedStore implements NodeStore {
   /// confirmed that it still leads. They contain no write that arrives during the confirmation.
   public void readAsOfNow(Duration timeout, Consumer<KeySpace> done, Consumer<Answer> failed) {
     NodeStatus before = status();
-    KeySpace early = before.leads() && node.hasCaughtUp() ? local.keySpace() : null;
+    // While this node waits for its disk, followers may have applied more, and shown it to clients.
+    boolean isNewest = node.hasCaughtUp() && before.appliedIndex() == before.commitIndex();
+    KeySpace early = before.leads() && isNewest ? local.keySpace() : null;
     read(
         timeout,
         keys -> done.accept(early != null && status().term() == before.term() ? early : keys),
