@@ -180,6 +180,20 @@ class LostEntriesTest {
     assertThat(isBlockedByLoss(safety.members())).isTrue();
   }
 
+  /// Two voters have an uncommitted change to exactly these two, and one of them has lost an entry
+  /// that no other node got. The committed voters would be a majority without it, but they need the
+  /// vote of the other one, whose log is newer.
+  @Test
+  void lossBlocksAnElectionByUncommittedMembers() {
+    Configuration committed = Configuration.of(ALL);
+    Configuration uncommitted = Configuration.of(List.of(ONE, TWO));
+    hold(new EntryId(1, 1), ONE);
+
+    assertThat(safety.canBeElected(TWO, committed, _ -> true)).isTrue();
+    assertThat(safety.canBeElected(TWO, uncommitted, _ -> true)).isFalse();
+    assertThat(safety.canBeElected(THREE, committed, THREE::equals)).isFalse();
+  }
+
   /// Lets a node hold an entry whose data are damaged.
   private void hold(EntryId entry, NodeId node) {
     safety.disk(node).synced(HardState.INITIAL, List.of(entry));
