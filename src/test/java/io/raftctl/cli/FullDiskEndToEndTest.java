@@ -35,14 +35,6 @@ class FullDiskEndToEndTest {
       done | "$RAFTCTL" submit -\
       """;
 
-  /// Fills several segments, and leaves a small state.
-  private static final String WRITE_OVER_AND_OVER =
-      """
-      for i in $(seq 170); do
-        printf 'put big '; head -c 500000 /dev/zero | tr '\\0' x; echo
-      done | "$RAFTCTL" submit -\
-      """;
-
   @TempDir Path folder;
   private SmallDisk disk;
   private NodeProcesses shell;
@@ -137,6 +129,18 @@ class FullDiskEndToEndTest {
   @Test
   @LongRun
   void nodeInstallsASnapshotOnAFullDisk() throws Exception {
+    catchUpOnAFullDisk("del", new ProcessRun(1, "(not found)\n".repeat(170), ""), 4);
+  }
+
+  /// Here the value files fill the disk first. They need room for the entries after the snapshot.
+  @Test
+  @LongRun
+  void nodeWithLargeValuesInstallsASnapshotOnAFullDisk() throws Exception {
+    catchUpOnAFullDisk("put big", new ProcessRun(0, "OK\n".repeat(170), ""), 14);
+  }
+
+  private void catchUpOnAFullDisk(String command, ProcessRun replies, int freeMegabytes)
+      throws Exception {
     List<String> addresses = FreePorts.addresses(3);
     shell = new NodeProcesses(folder, addresses);
     String[] steady = {"--snapshot-bytes=4000000", "--election-timeout=2s"};
@@ -145,8 +149,7 @@ class FullDiskEndToEndTest {
     shell.startMember(3, addresses, "3", steady);
     Await.until("somebody leads", () -> !shell.leader().isEmpty());
     disk.fill();
-    assertThat(shell.script(WRITE_OVER_AND_OVER + " --timeout 1m").run())
-        .isEqualTo(new ProcessRun(0, "OK\n".repeat(170), ""));
+    assertThat(shell.script(overAndOver(command)).run()).isEqualTo(replies);
     Await.until("node 1 knows that its disk is full", () -> status().contains("\"diskFull\":true"));
     for (String other : List.of("2", "3")) {
       // Node 1 needs the entries of this segment, so only a snapshot can bring it up to date.
@@ -154,7 +157,7 @@ class FullDiskEndToEndTest {
       Await.until("node " + other + " has deleted segment 3", () -> !Files.exists(segment));
     }
 
-    disk.leave(4);
+    disk.leave(freeMegabytes);
     Await.until("node 1 has room", () -> !status().contains("diskFull"));
     assertThat(disk.free()).isLessThan(16 << 20); // Too little for a new segment.
     shell.assertOk("OK\n", "put", "k", "v");
@@ -179,6 +182,16 @@ class FullDiskEndToEndTest {
     run.assertExit(6);
     assertThat(run.out()).isEmpty();
     assertThat(run.err()).hasLineCount(1).contains("No space left on device; make room");
+  }
+
+  /// Fills several segments with one command that ends in a long word, and leaves a small state.
+  private static String overAndOver(String command) {
+    return """
+    for i in $(seq 170); do
+      printf '%s '; head -c 500000 /dev/zero | tr '\\0' x; echo
+    done | "$RAFTCTL" submit - --timeout 1m\
+    """
+        .formatted(command);
   }
 
   /// Repeats the command until it is refused. A new leader does not know which disks are full until
