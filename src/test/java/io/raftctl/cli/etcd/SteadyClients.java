@@ -23,6 +23,7 @@ import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.testing.Await;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -219,7 +220,12 @@ final class SteadyClients implements AutoCloseable {
         take(reply.getEventsList());
       }
     } catch (StatusException e) {
-      assertThat(e.getStatus().getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.INTERNAL);
+      // If the client writes to a killed node, it reports UNKNOWN with the socket's error.
+      if (!(e.getCause() instanceof IOException)) {
+        assertThat(e.getStatus().getCode())
+            .as("%s", e.getStatus())
+            .isIn(Status.Code.UNAVAILABLE, Status.Code.INTERNAL);
+      }
     } finally {
       call.cancel("the watch ends", null);
     }
