@@ -32,7 +32,7 @@ final class FinalAgreement {
 
   private static final int CONVERGE_ELECTIONS = 200;
 
-  /// More than the usual entries of a world have.
+  /// An upper bound for the size of a usual entry.
   private static final int ENTRY_BYTES_MAX = 200;
 
   /// Longer than an election timeout in most worlds. At the pace of production, a timeout takes up
@@ -122,7 +122,7 @@ final class FinalAgreement {
     return links.reorders() ? parts * 2 * links.distanceMicros() : 0;
   }
 
-  /// The same for the log. A world may have room for only one entry on its way to a peer.
+  /// The additional time for the log, if only one entry at a time may be in flight to a peer.
   private long logMicros() {
     long entries = running().mapToLong(raft -> raft.last().index()).max().orElse(0);
     long inflightBytesMax = world.config().core().limits().inflightBytesMax();

@@ -42,7 +42,8 @@ public final class Snapshots {
   ///
   /// @param saving writes snapshots, one after another
   /// @param moving handles chunks, one after another; never waits for `saving`
-  /// @param loading loads a snapshot while it arrives. `moving` runs a task that it has not begun
+  /// @param loading loads a snapshot while it arrives. If the load has not begun by the last chunk,
+  ///   `moving` runs it
   /// @param inbox takes inputs for the core, from any thread
   /// @param log takes lines for the operator, from any thread
   public record Environment(

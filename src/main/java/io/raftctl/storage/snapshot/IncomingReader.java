@@ -64,7 +64,7 @@ public final class IncomingReader {
   /// Waits until the byte at this position is stored.
   ///
   /// @return the number of stored bytes from there on; 0 at the end of the snapshot
-  @SuppressWarnings("WaitNotInLoop") // After a spurious wakeup, another reader takes over.
+  @SuppressWarnings("WaitNotInLoop") // A spurious wakeup only restarts the load.
   private synchronized long awaitByte(long position) throws IOException {
     if (!isCancelled && position == stored && position < snapshot.bytes()) {
       try {

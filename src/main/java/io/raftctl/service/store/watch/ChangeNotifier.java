@@ -65,7 +65,7 @@ public final class ChangeNotifier {
     /// @param revision the revision of the event. If events were missed, that of the first one
     void changed(long revision);
 
-    /// The store has its state again, after it has loaded a snapshot. The same rules apply.
+    /// Called when the store has loaded a snapshot. It must neither block nor use a lock.
     default void stateLoaded() {}
   }
 

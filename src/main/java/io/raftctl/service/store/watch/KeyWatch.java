@@ -102,7 +102,8 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     }
   }
 
-  /// Other watches must not read: the position of an idle one may be compacted long ago.
+  /// Repeats a read that found no keys. An idle watch must not read, because its position may have
+  /// been compacted.
   @Override
   public void stateLoaded() {
     if (awaitsState) {
