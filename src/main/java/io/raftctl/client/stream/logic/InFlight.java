@@ -172,11 +172,13 @@ final class InFlight {
 
   /// Removes and returns the requests whose time is over. If they were sent, their outcome is
   /// unknown.
-  List<StreamRequest> expire(long nowNanos) {
+  ///
+  /// @param spareNanos the time that a request needs to be sent; one with less is removed too
+  List<StreamRequest> expire(long nowNanos, long spareNanos) {
     List<StreamRequest> expired = expire(sent.values(), nowNanos);
     expired.forEach(this::markDoubtful);
-    expired.addAll(expire(refused.values(), nowNanos));
-    expired.addAll(expire(waiting, nowNanos));
+    expired.addAll(expire(refused.values(), nowNanos + spareNanos));
+    expired.addAll(expire(waiting, nowNanos + spareNanos));
     return expired;
   }
 

@@ -57,6 +57,10 @@ public final class StreamSender {
           "submit the command again, if it is still wanted");
   private static final int BATCH_MAX = 512;
 
+  /// The time that an answer may take on a busy machine. After a refusal, a request with less time
+  /// left is given up, because a late answer would make its outcome unknown.
+  private static final Duration SPARE_MAX = Duration.ofMillis(200);
+
   /// Each request has a time limit of its own, so the search needs none.
   private static final Duration NO_LIMIT = Duration.ofDays(10_000);
 
@@ -98,6 +102,9 @@ public final class StreamSender {
   /// Why the last attempt to send requests failed, for the error of a request that times out.
   private String reason = "no request was sent";
 
+  /// The node that has given `reason` as its refusal; null after a success or another failure.
+  private @Nullable Address refusing;
+
   /// The reason why the outcome of the last try is unknown; null after the next success.
   private @Nullable String doubt;
 
@@ -130,10 +137,11 @@ public final class StreamSender {
       reason = "an earlier command was not done";
       abandon(unavailable(reason));
     }
-    if (connection != null && mustLeave(connection)) {
-      connection.close();
-      connection = null;
-      inFlight.lose();
+    if (connection != null && inFlight.isSettled() && (leaving || inFlight.isHeld())) {
+      leave(connection);
+    } else if (connection != null && isSilent(connection)) {
+      blameSilence();
+      leave(connection);
     }
     if (connection == null) {
       leaving = false;
@@ -148,7 +156,11 @@ public final class StreamSender {
   }
 
   private void expire() {
-    for (StreamRequest request : inFlight.expire(network.nanos())) {
+    long spareNanos =
+        refusing == null || inFlight.hasDoubtful()
+            ? 0
+            : Math.min(SPARE_MAX.toNanos(), timeout.toNanos() / 4);
+    for (StreamRequest request : inFlight.expire(network.nanos(), spareNanos)) {
       leaving |= inFlight.isDoubtful(request.sequence());
       end(request, unavailable("the cluster did not accept the request in time: " + reason));
     }
@@ -164,10 +176,27 @@ public final class StreamSender {
     }
   }
 
-  private boolean mustLeave(Connection current) {
+  private boolean isSilent(Connection current) {
     boolean awaitsNode = !inFlight.isSettled() || current.setUpNanos() < 0;
-    return (inFlight.isSettled() && (leaving || inFlight.isHeld()))
-        || (awaitsNode && timeouts.isOver(network.nanos()));
+    return awaitsNode && timeouts.isOver(network.nanos());
+  }
+
+  private void leave(Connection current) {
+    current.close();
+    connection = null;
+    inFlight.lose();
+  }
+
+  /// Makes the silence of the current node the reason for requests that time out.
+  private void blameSilence() {
+    if (target != null) {
+      explain(target.node() + " did not answer in time");
+    }
+  }
+
+  private void explain(String why) {
+    reason = why;
+    refusing = null;
   }
 
   private void findNode() {
@@ -203,7 +232,9 @@ public final class StreamSender {
       }
       case Retries.Send(Found to, _) -> {
         target = to;
-        reason = to.node() + " did not answer in time";
+        if (!to.node().equals(refusing)) {
+          blameSilence();
+        }
         timeouts.connects(network.nanos());
         connection = network.connect(to.node());
       }
@@ -214,7 +245,7 @@ public final class StreamSender {
   private void searched(Retries attempts, LeaderSearch.Result result) {
     switch (result) {
       case Found leader -> session.learn(leader.commitIndex());
-      case LeaderSearch.NotFound(Problem problem) -> reason = problem.message();
+      case LeaderSearch.NotFound(Problem problem) -> explain(problem.message());
     }
     perform(attempts, attempts.searched(result, network.nanos()));
   }
@@ -247,6 +278,9 @@ public final class StreamSender {
     if (request != null) { // Otherwise the request has already timed out.
       retries = null;
       doubt = null;
+      if (refusing != null && !inFlight.isHeld()) {
+        blameSilence();
+      }
       timeouts.reset();
       request.done().accept(new Outcome.Done(id(request), index, term, ok, reply));
     }
@@ -258,6 +292,7 @@ public final class StreamSender {
       case NOT_LEADER, UNAVAILABLE -> {
         hint = problem.code() == ErrorCode.NOT_LEADER ? problem.leaderAddress() : hint;
         reason = problem.message();
+        refusing = problem.code() == ErrorCode.UNAVAILABLE && target != null ? target.node() : null;
         inFlight.refuse(sequence);
       }
       case INDETERMINATE -> {
@@ -272,7 +307,7 @@ public final class StreamSender {
   }
 
   private void forgotten(long sequence) {
-    reason = "the session has expired";
+    explain("the session has expired");
     sessionExpired = true;
     if (inFlight.isDoubtful(sequence)) {
       end(inFlight.remove(sequence), unavailable(reason));
@@ -284,7 +319,7 @@ public final class StreamSender {
   /// The stream has ended, and the node may have accepted all requests without an outcome.
   public void onBroken(String why) {
     connection = null;
-    reason = why;
+    explain(why);
     inFlight.lose();
     pump();
   }

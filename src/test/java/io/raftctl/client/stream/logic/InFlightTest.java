@@ -82,7 +82,7 @@ class InFlightTest {
     inFlight.lose();
     inFlight.rewind();
 
-    assertThat(sequencesOf(inFlight.expire(2))).containsExactly(2L);
+    assertThat(sequencesOf(inFlight.expire(2, 0))).containsExactly(2L);
     assertThat(inFlight.take(10, 1000)).extracting(Sending::after).containsExactly(1L);
   }
 
@@ -118,7 +118,7 @@ class InFlightTest {
     assertThat(inFlight.settledBelow()).isEqualTo(3);
     inFlight.refuse(3);
     assertThat(inFlight.settledBelow()).isEqualTo(3);
-    assertThat(sequencesOf(inFlight.expire(3))).containsExactly(3L);
+    assertThat(sequencesOf(inFlight.expire(3, 0))).containsExactly(3L);
     assertThat(inFlight.settledBelow()).isEqualTo(4);
   }
 
@@ -126,7 +126,7 @@ class InFlightTest {
   void unknownRequestIsNotSettled() {
     add(1, 2, 3);
     inFlight.take(3, 1000);
-    inFlight.expire(1).forEach(inFlight::giveUp);
+    inFlight.expire(1, 0).forEach(inFlight::giveUp);
     inFlight.done(2);
     inFlight.done(3);
     assertThat(inFlight.settledBelow()).isEqualTo(1);
@@ -143,7 +143,7 @@ class InFlightTest {
     inFlight.take(2, 1000);
     inFlight.refuse(2);
 
-    assertThat(sequencesOf(inFlight.expire(3))).containsExactly(1L, 2L, 3L);
+    assertThat(sequencesOf(inFlight.expire(3, 0))).containsExactly(1L, 2L, 3L);
     assertThat(inFlight.isDoubtful(1)).isTrue();
     assertThat(inFlight.isDoubtful(2)).isFalse();
     inFlight.lose();
@@ -154,7 +154,7 @@ class InFlightTest {
   void lateOutcomeIsIgnored() {
     add(1);
     inFlight.take(1, 1000);
-    inFlight.expire(1);
+    inFlight.expire(1, 0);
 
     assertThat(inFlight.done(1)).isNull();
     inFlight.refuse(1);
