@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class TrainCacheCommandTest {
+class TypicalCommandsTest {
   @Test
   void trainingWithoutALeaderFails() throws IOException {
     String cluster =
@@ -20,9 +20,9 @@ class TrainCacheCommandTest {
         """;
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Json(200, cluster))) {
       Raftctl raftctl =
-          new Raftctl(TrainCacheCommand.quiet(node.endpoint().toString(), Path.of("/")));
+          new Raftctl(TypicalCommands.quiet(node.endpoint().toString(), Path.of("/")));
       assertThatExceptionOfType(ClusterException.class)
-          .isThrownBy(() -> TrainCacheCommand.awaitLeader(raftctl, Duration.ZERO))
+          .isThrownBy(() -> TypicalCommands.awaitLeader(raftctl, Duration.ZERO))
           .withMessage("the training cluster had no leader for 0 s");
     }
   }
