@@ -47,7 +47,7 @@ public final class HeapSizing {
   /// The live data after the last marking.
   private long live;
 
-  /// The size of the heap at that time.
+  /// The size of the heap at that time. Before the first marking, that of the young generation.
   private long heapAfterMarking;
 
   /// The value of `peak` at that time.
@@ -75,8 +75,9 @@ public final class HeapSizing {
             .orElseThrow();
     this.markedPercent =
         Integer.parseInt(options.getVMOption("InitiatingHeapOccupancyPercent").getValue());
-    this.growthBytesMax =
-        GROWTH_GENERATIONS_MAX * Long.parseLong(options.getVMOption("MaxNewSize").getValue());
+    long youngBytes = Long.parseLong(options.getVMOption("MaxNewSize").getValue());
+    this.growthBytesMax = GROWTH_GENERATIONS_MAX * youngBytes;
+    this.heapAfterMarking = youngBytes;
   }
 
   /// Begins on a thread of its own, if the launcher has prepared G1 for it.
