@@ -274,6 +274,24 @@ class LauncherEndToEndTest extends InstalledLauncher {
                       .containsPattern(" %s += %s\\b".formatted(option.group(1), option.group(2))));
     }
 
+    @Test
+    void onlyNewMembersOptimizeTheirCodeLater() throws Exception {
+      String java = fakeJavaHome("echo \"$@\"").toString();
+      String later = "Tier2InvokeNotifyFreqLog=17";
+      for (Order joining :
+          List.of(
+              raftctl("node", "--join", "127.0.0.1:1"),
+              raftctl("etcd", "--initial-cluster-state=existing"),
+              raftctl("etcd", "--initial-cluster-state", "existing"),
+              raftctl("etcd").with("ETCD_INITIAL_CLUSTER_STATE", "existing"))) {
+        assertThat(joining.with("RAFTCTL_JAVA_HOME", java).run().out()).contains(later);
+      }
+      Order founding = raftctl("etcd", "--initial-cluster-state=new");
+      assertThat(founding.with("RAFTCTL_JAVA_HOME", java).run().out())
+          .contains("+UseG1GC")
+          .doesNotContain(later);
+    }
+
     /// A Java refuses to start with an option that it does not know.
     @Test
     void diagnosticOptionsAreOnlyForJava25() throws Exception {
