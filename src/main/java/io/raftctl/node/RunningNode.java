@@ -246,7 +246,7 @@ public final class RunningNode implements AutoCloseable {
       syncThread.close();
       saving.close();
       moving.close();
-      snapshots.received().cancelLoad();
+      snapshots.loader().cancel();
       loading.close();
       writing.close();
     } catch (InterruptedException e) {

@@ -371,6 +371,10 @@ final class Membership {
     leader.vouchedBeforeChange.clear();
     leader.peers.forEach((node, it) -> leader.vouchedBeforeChange.put(node, it.vouchedIndex()));
     leader.peers.keySet().retainAll(state.others());
+    boolean hasNewMember = !leader.peers.keySet().containsAll(state.others());
+    if (hasNewMember && state.log.firstIndex() > 1 && !state.isPeerCatchingUp()) {
+      state.out.refreshSnapshot();
+    }
     for (NodeId node : state.others()) {
       leader.peers.computeIfAbsent(node, _ -> election.progressFrom(id.index()));
     }

@@ -17,7 +17,7 @@ final class Outbox {
   private final List<Effects.Refused> refused = new ArrayList<>();
   private SnapshotWork.@Nullable Installation install;
   private long compactTo;
-  private boolean takeSnapshot;
+  private SnapshotWork.Need need = SnapshotWork.Need.NONE;
   private final List<Effects.Transferred> transferred = new ArrayList<>();
 
   /// Sends a message that promises nothing about this node's disk.
@@ -66,7 +66,14 @@ final class Outbox {
 
   /// Takes a snapshot of the current state, because a peer needs one.
   void takeSnapshot() {
-    takeSnapshot = true;
+    need = SnapshotWork.Need.CURRENT;
+  }
+
+  /// Takes a snapshot for a new member, unless the newest one is recent.
+  void refreshSnapshot() {
+    if (need == SnapshotWork.Need.NONE) {
+      need = SnapshotWork.Need.RECENT;
+    }
   }
 
   void sendChunk(SnapshotWork.Chunk chunk) {
@@ -106,14 +113,14 @@ final class Outbox {
         && compactTo == 0
         && sendChunks.isEmpty()
         && receiveChunks.isEmpty()
-        && !takeSnapshot) {
+        && need == SnapshotWork.Need.NONE) {
       return SnapshotWork.NONE;
     }
     SnapshotWork work =
-        new SnapshotWork(install, compactTo, taken(sendChunks), taken(receiveChunks), takeSnapshot);
+        new SnapshotWork(install, compactTo, taken(sendChunks), taken(receiveChunks), need);
     install = null;
     compactTo = 0;
-    takeSnapshot = false;
+    need = SnapshotWork.Need.NONE;
     return work;
   }
 

@@ -464,7 +464,7 @@ public final class Raft {
   /// Whether a peer that answers this leader lacks entries of the newest snapshot. Another snapshot
   /// would remove entries, or a snapshot, that this peer is about to get.
   public boolean isPeerCatchingUp() {
-    return snapshots.heldByAnsweringPeers() < snapshotIndex();
+    return state.isPeerCatchingUp();
   }
 
   /// The id of the last entry of the log.

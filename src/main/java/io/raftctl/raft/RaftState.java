@@ -8,6 +8,7 @@ import io.raftctl.raft.members.Configurations;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.progress.DurableIndex;
+import io.raftctl.raft.progress.Progress;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -329,5 +330,21 @@ final class RaftState {
   void commitTo(long index) {
     assert index <= log.lastIndex() : "commit " + index + " past the last entry " + log.last();
     commitIndex = Math.max(commitIndex, index);
+  }
+
+  /// The last entry that all peers hold that answer this leader; unlimited on other nodes.
+  long heldByAnsweringPeers() {
+    return role instanceof Role.Leader leader
+        ? leader.peers.values().stream()
+            .filter(progress -> !progress.silent())
+            .mapToLong(Progress::matchIndex)
+            .min()
+            .orElse(Long.MAX_VALUE)
+        : Long.MAX_VALUE;
+  }
+
+  /// See [Raft#isPeerCatchingUp].
+  boolean isPeerCatchingUp() {
+    return !snapshots.isEmpty() && heldByAnsweringPeers() < snapshots.getLast().last().index();
   }
 }

@@ -171,19 +171,8 @@ final class SnapshotTransfer {
   /// See [Input.CompactLog].
   void compactToNewest() {
     if (!state.snapshots.isEmpty()) {
-      compactTo(Math.min(state.snapshots.getLast().last().index(), heldByAnsweringPeers()));
+      compactTo(Math.min(state.snapshots.getLast().last().index(), state.heldByAnsweringPeers()));
     }
-  }
-
-  /// The last entry that all peers hold that answer this leader; unlimited on other nodes.
-  long heldByAnsweringPeers() {
-    return state.role instanceof Role.Leader leader
-        ? leader.peers.values().stream()
-            .filter(progress -> !progress.silent())
-            .mapToLong(Progress::matchIndex)
-            .min()
-            .orElse(Long.MAX_VALUE)
-        : Long.MAX_VALUE;
   }
 
   private void compactTo(long last) {

@@ -13,16 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// @param send chunks to read and send
 /// @param receive chunks to store. [Input.ChunkStored] reports progress, and
 ///   [Input.SnapshotReceived] the complete snapshot
-/// @param take whether to take a new snapshot, because a peer needs one that contains all applied
-///   entries
+/// @param need the snapshot that a peer needs
 public record SnapshotWork(
     @Nullable Installation install,
     long compactTo,
     List<Chunk> send,
     List<Message.WithChunk> receive,
-    boolean take) {
+    Need need) {
   /// Nothing to do.
-  public static final SnapshotWork NONE = new SnapshotWork(null, 0, List.of(), List.of(), false);
+  public static final SnapshotWork NONE =
+      new SnapshotWork(null, 0, List.of(), List.of(), Need.NONE);
+
+  /// The reason to take a snapshot before it is due.
+  public enum Need {
+    NONE,
+    /// A new member is going to get a snapshot. With a recent one, it has fewer entries to apply.
+    RECENT,
+    /// A peer needs a snapshot that contains all applied entries.
+    CURRENT
+  }
 
   /// The installation of a received snapshot up to `last`. A state machine that has applied later
   /// entries keeps its state.

@@ -131,9 +131,9 @@ final class LoneNode {
     SnapshotWork.Chunk whole =
         new SnapshotWork.Chunk(
             SELF, OptionalLong.of(loop.raft().term()), taken, 0, (int) taken.bytes());
-    work(new SnapshotWork(null, 0, List.of(whole), List.of(), false));
+    work(new SnapshotWork(null, 0, List.of(whole), List.of(), SnapshotWork.Need.NONE));
     Message.InstallSnapshot chunk = (Message.InstallSnapshot) sent.removeLast();
-    peer.work(new SnapshotWork(null, 0, List.of(), List.of(chunk), false));
+    peer.work(new SnapshotWork(null, 0, List.of(), List.of(chunk), SnapshotWork.Need.NONE));
   }
 
   /// Adds a command without a session to the inputs.

@@ -282,16 +282,45 @@ class RaftMembershipTest {
       assertThat(cluster.raft(1).members().learners()).isEqualTo(nodes("4"));
     }
 
-    @Test
-    void snapshotContainsTheMembers() {
-      cluster.change(1, "1,2,3", "4");
-      cluster.cut("1 2 3 | 4 | 5");
-      cluster.deliverAll();
+    private void shortenLog() {
       for (int snapshot = 0; snapshot < 2; snapshot++) {
         cluster.propose(1, "s" + snapshot);
         cluster.deliverAll();
         cluster.snapshot(1);
       }
+    }
+
+    @Test
+    void leaderWantsARecentSnapshotOnlyForANewMemberThatNeedsOne() {
+      learn("4");
+      assertThat(cluster.node(1).snapshotNeeds).isEmpty();
+
+      shortenLog();
+      learn("4,5");
+      assertThat(cluster.node(1).snapshotNeeds).containsExactly(SnapshotWork.Need.RECENT);
+
+      learn("5");
+      assertThat(cluster.node(1).snapshotNeeds).hasSize(1);
+    }
+
+    /// The new snapshot would remove the entries that node 3 is about to get.
+    @Test
+    void newMemberCausesNoSnapshotWhileAnotherOneCatchesUp() {
+      cluster.cut("1 2 4 5 | 3");
+      shortenLog();
+
+      learn("4");
+
+      assertThat(cluster.raft(1).members().learners()).hasSize(1);
+      assertThat(cluster.node(1).snapshotNeeds).isEmpty();
+    }
+
+    @Test
+    void snapshotContainsTheMembers() {
+      cluster.change(1, "1,2,3", "4");
+      cluster.cut("1 2 3 | 4 | 5");
+      cluster.deliverAll();
+      shortenLog();
       cluster.heal();
       cluster.tickWithHeartbeats(1, 3 * ELECTION_TICKS);
       cluster.deliverAll();

@@ -169,6 +169,15 @@ public final class SnapshotSaver {
     wanted = true;
   }
 
+  /// Requests a snapshot if the log since the newest one is longer than its file. Writing it then
+  /// takes less time than a new member would need for these entries.
+  void wantRecent() {
+    List<Snapshot> held = store.snapshots();
+    if (!held.isEmpty() && bytes > store.fileBytes(held.getLast())) {
+      wanted = true;
+    }
+  }
+
   /// Requests a checkpoint as soon as the formats allow one. Any thread may call this.
   void wantCheckpoint() {
     isCheckpointWanted = true;

@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Transfers snapshots outside the loop: reads chunks for peers, and stores chunks from a leader.
-/// [SnapshotSaver] writes the node's own snapshots, and [ReceivedStates] loads those of others.
+/// [SnapshotSaver] writes the node's own snapshots, and [IncomingLoader] loads those of others.
 ///
 /// The loop's thread calls the methods except [#close], the executors do the work, and the results
 /// go to the inbox. **No failure of a transfer stops the node.** If a snapshot cannot be received,
@@ -60,6 +60,7 @@ public final class Snapshots {
   private final ValueStore values;
   private final SnapshotSaver saver;
   private final ReceivedStates received;
+  private final IncomingLoader loader;
   private final Environment environment;
 
   /// Peers that got a whole snapshot. If one starts from the beginning again, it may have found the
@@ -84,7 +85,10 @@ public final class Snapshots {
     this.values = values;
     this.environment = environment;
     this.saver = new SnapshotSaver(storage, values, environment, this::report);
-    this.received = new ReceivedStates(store, machine, values, saver, environment);
+    this.received = new ReceivedStates(store, machine, values, saver, environment.moving);
+    this.loader =
+        new IncomingLoader(
+            store.receiver(), machine, values, environment.loading, received::isLoadDeferred);
   }
 
   public SnapshotSaver saver() {
@@ -95,14 +99,20 @@ public final class Snapshots {
     return received;
   }
 
+  public IncomingLoader loader() {
+    return loader;
+  }
+
   public ValueStore values() {
     return values;
   }
 
   /// Does the work that a turn requested, in the background.
   public void carryOut(SnapshotWork work) {
-    if (work.take()) {
-      saver.want();
+    switch (work.need()) {
+      case NONE -> {}
+      case RECENT -> saver.wantRecent();
+      case CURRENT -> saver.want();
     }
     for (SnapshotWork.Chunk chunk : work.send()) {
       environment.moving.execute(() -> send(chunk));
@@ -190,7 +200,7 @@ public final class Snapshots {
         finish(from, snapshot);
       } else if (stored >= 0) {
         reportStored(from, snapshot, stored);
-        received.loadAhead(snapshot);
+        loader.begin(snapshot);
       }
     } catch (SnapshotDamagedException e) {
       report("a snapshot from node " + from + " is damaged: " + e.getMessage());
@@ -204,7 +214,7 @@ public final class Snapshots {
   }
 
   private void finish(NodeId from, Snapshot snapshot) throws IOException {
-    received.finish(snapshot);
+    received.add(snapshot.last(), loader.finish(snapshot));
     store.removeOld();
     report(environment.log, "received " + name(snapshot) + " from node " + from);
     reportReceived(from, snapshot.last());

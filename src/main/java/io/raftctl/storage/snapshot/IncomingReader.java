@@ -12,18 +12,20 @@ import java.time.Duration;
 /// is abandoned, or if a sync of it fails. It also cancels itself if the transfer stalls, so that a
 /// partly loaded state does not stay in the heap.
 public final class IncomingReader {
-  private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
   private final Disk.File file;
   private final String name;
   private final Snapshot snapshot;
   private final SnapshotStore store;
+  private final Duration stallMax;
 
   // Guarded by this object.
   private long stored;
   private boolean isCancelled;
 
-  IncomingReader(Disk.File file, String name, Snapshot snapshot, SnapshotStore store) {
+  IncomingReader(
+      Disk.File file, String name, Snapshot snapshot, SnapshotStore store, Duration stallMax) {
+    this.stallMax = stallMax;
     this.file = file;
     this.name = name;
     this.store = store;
@@ -68,7 +70,7 @@ public final class IncomingReader {
   private synchronized long awaitByte(long position) throws IOException {
     if (!isCancelled && position == stored && position < snapshot.bytes()) {
       try {
-        wait(STALL_MAX.toMillis());
+        wait(stallMax.toMillis());
       } catch (InterruptedException e) {
         throw new AssertionError("threads that use a disk are not interrupted", e);
       }

@@ -5,6 +5,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ final class IncomingSnapshot {
 
   /// A node that receives a snapshot appends no entries, so a long sync delays little else.
   private static final int SYNC_BYTES = 16 << 20;
+
+  /// A reader waits this long for the next part.
+  private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
   private final String name;
   private final Snapshot snapshot;
@@ -120,7 +124,7 @@ final class IncomingSnapshot {
   IncomingReader newReader(SnapshotStore store) {
     assert isReadable() : "the bytes are read only after they are written once more";
     cancelReader();
-    reader = new IncomingReader(file, name, snapshot, store);
+    reader = new IncomingReader(file, name, snapshot, store, STALL_MAX);
     reader.stored(stored);
     return reader;
   }

@@ -161,6 +161,21 @@ class LargeValuesTest {
 
   /// The values are longer and shorter than a chunk, and lie across the ends of chunks.
   @Test
+  void newMemberCausesACheckpointOnceTheLogIsLongerThanTheLastOne() {
+    ValueNode leader = ValueNode.fresh();
+    fill(leader, 20, 0);
+    leader.snapshot();
+    Snapshot old = leader.newest();
+    leader.put("later", 100);
+
+    leader.expectMember(leader.store.fileBytes(old));
+    assertThat(leader.newest()).isEqualTo(old);
+
+    leader.expectMember(1);
+    assertThat(leader.newest().last().index()).isEqualTo(leader.index());
+  }
+
+  @Test
   void checkpointIsSentAsTheSnapshotOfANodeWithoutValueFiles() {
     ValueNode inHeap = ValueNode.fresh(FormatVersion.NEWEST, new ValueOptions(1 << 30, 1, 0, 0));
     RandomGenerator random = new SplittableRandom(2);

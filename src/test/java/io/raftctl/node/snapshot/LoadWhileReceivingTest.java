@@ -70,7 +70,7 @@ class LoadWhileReceivingTest {
 
   @AfterEach
   void close() {
-    snapshots.received().cancelLoad();
+    snapshots.loader().cancel();
     loading.close();
     values.close();
     storage.close();
@@ -88,7 +88,7 @@ class LoadWhileReceivingTest {
   }
 
   private void receive(List<Message.WithChunk> parts) {
-    snapshots.carryOut(new SnapshotWork(null, 0, List.of(), parts, false));
+    snapshots.carryOut(new SnapshotWork(null, 0, List.of(), parts, SnapshotWork.Need.NONE));
   }
 
   private void receiveAllButLast(List<Message.WithChunk> parts) {
@@ -139,7 +139,7 @@ class LoadWhileReceivingTest {
     List<Message.WithChunk> parts = nextSnapshot();
     receiveAllButLast(parts);
 
-    snapshots.received().cancelLoad();
+    snapshots.loader().cancel();
     Await.until("the files are gone", () -> valueFiles().isEmpty());
     receive(List.of(parts.getLast()));
 

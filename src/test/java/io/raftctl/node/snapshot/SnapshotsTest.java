@@ -112,7 +112,8 @@ class SnapshotsTest {
               SELF,
               1,
               new SnapshotChunk(snapshot, 0, ByteBuffer.wrap(bytes), (int) crc.getValue()));
-      snapshots.carryOut(new SnapshotWork(null, 0, List.of(), List.of(chunk), false));
+      snapshots.carryOut(
+          new SnapshotWork(null, 0, List.of(), List.of(chunk), SnapshotWork.Need.NONE));
     }
   }
 
@@ -140,7 +141,8 @@ class SnapshotsTest {
     SnapshotWork.Chunk chunk = new SnapshotWork.Chunk(SELF, OptionalLong.of(1), snapshot, 0, bytes);
 
     for (int attempt = 0; attempt < 3; attempt++) {
-      leader.snapshots.carryOut(new SnapshotWork(null, 0, List.of(chunk), List.of(), false));
+      leader.snapshots.carryOut(
+          new SnapshotWork(null, 0, List.of(chunk), List.of(), SnapshotWork.Need.NONE));
       node.receive(snapshot, leader.store.read(snapshot, 0, attempt == 0 ? 10 : bytes));
     }
 

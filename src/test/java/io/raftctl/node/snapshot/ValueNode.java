@@ -173,6 +173,13 @@ final class ValueNode {
     endTurn();
   }
 
+  /// Adds a member after so many further bytes of entries.
+  void expectMember(long entryBytes) {
+    snapshots.saver().applied(entryBytes, () -> false, applier::state);
+    snapshots.carryOut(new SnapshotWork(null, 0, List.of(), List.of(), SnapshotWork.Need.RECENT));
+    endTurn();
+  }
+
   CompletableFuture<Void> defragment() {
     CompletableFuture<Void> done = snapshots.saver().defragment();
     work();
@@ -194,13 +201,13 @@ final class ValueNode {
 
   private void requestPart(long position, int length) {
     var part = new SnapshotWork.Chunk(SELF, OptionalLong.of(1), newest(), position, length);
-    snapshots.carryOut(new SnapshotWork(null, 0, List.of(part), List.of(), false));
+    snapshots.carryOut(new SnapshotWork(null, 0, List.of(part), List.of(), SnapshotWork.Need.NONE));
     work();
   }
 
   /// Stores and installs a snapshot. It runs no background work after the installation.
   void receive(List<Message.WithChunk> parts) {
-    snapshots.carryOut(new SnapshotWork(null, 0, List.of(), parts, false));
+    snapshots.carryOut(new SnapshotWork(null, 0, List.of(), parts, SnapshotWork.Need.NONE));
     work();
     EntryId last = parts.getFirst().chunk().snapshot().last();
     if (!store.snapshots().isEmpty() && newest().last().equals(last)) {

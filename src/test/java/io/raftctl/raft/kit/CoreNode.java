@@ -52,6 +52,9 @@ public final class CoreNode {
   public final Map<Long, Effects.Refused> refused = new TreeMap<>();
   public final Map<Long, NodeId> transferred = new TreeMap<>();
 
+  /// The requests of the core for snapshots, in their order.
+  public final List<SnapshotWork.Need> snapshotNeeds = new ArrayList<>();
+
   private RaftConfig config;
   private final SplittableRandom random;
   private final Deque<Held> held = new ArrayDeque<>();
@@ -301,7 +304,10 @@ public final class CoreNode {
       sent.add(chunk.message(id, data, Shorthand.crc(data)));
     }
     work.receive().forEach(this::store);
-    if (work.take() && applied.size() > raft.snapshotIndex()) {
+    if (work.need() != SnapshotWork.Need.NONE) {
+      snapshotNeeds.add(work.need());
+    }
+    if (work.need() == SnapshotWork.Need.CURRENT && applied.size() > raft.snapshotIndex()) {
       fromDisk.add(takeSnapshot());
     }
   }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
@@ -498,5 +499,20 @@ final class SnapshotStoreTest {
     byte[] other = "a text of more than sixteen bytes".getBytes(UTF_8);
     assertThatThrownBy(() -> new SnapshotReader(new ByteArrayInputStream(other), "x"))
         .hasMessage("x, byte 0: this is not a raftctl snapshot");
+  }
+
+  @Test
+  void readerCancelsItselfWhenTheTransferStalls() throws IOException {
+    SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
+    Snapshot snapshot = save(store, 5);
+    String name = disk.list().getFirst();
+    try (Disk.File file = disk.open(name)) {
+      IncomingReader reader = new IncomingReader(file, name, snapshot, store, Duration.ofMillis(1));
+      reader.stored(snapshot.bytes() / 2);
+
+      assertThatThrownBy(() -> reader.load(SnapshotStoreTest::load))
+          .hasMessageContaining("the transfer has stopped");
+      assertThat(reader.isCancelled()).isTrue();
+    }
   }
 }
