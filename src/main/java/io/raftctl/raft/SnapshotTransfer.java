@@ -15,8 +15,9 @@ import java.util.OptionalLong;
 /// when the snapshot is complete. A snapshot contains only committed entries, and snapshots up to
 /// the same entry are equal on all nodes. So a new leader can continue a transfer.
 final class SnapshotTransfer {
-  /// Small enough that messages behind a part do not wait long.
-  private static final long CHUNK_BYTES_MAX = 256 << 10;
+  /// Small enough that messages behind a part do not wait long, and that G1 never treats it as a
+  /// humongous object.
+  private static final long CHUNK_BYTES_MAX = 480 << 10;
 
   private final RaftState state;
   private final Election election;

@@ -128,7 +128,7 @@ final class ExpandedCheckpoint {
   private void insertValues(List<ValuePlace> places, List<Integer> positions, ByteBuffer target)
       throws IOException {
     if (wholeValues.capacity() < target.capacity()) {
-      wholeValues = ByteBuffer.allocate(target.capacity());
+      wholeValues = ByteBuffer.allocateDirect(target.capacity()); // That saves a copy.
     }
     values.read(places, wholeValues.clear());
     int from = 0;

@@ -27,7 +27,7 @@ public final class FrameWriter {
   public static final int PREFIX_BYTES = 5;
 
   /// A longer message is not worth the copy into one buffer.
-  static final int AT_ONCE_BYTES_MAX = 300 << 10;
+  static final int AT_ONCE_BYTES_MAX = 500 << 10;
 
   /// Holds a message until it is copied into its frames.
   private static final ThreadLocal<byte[]> SCRATCH =

@@ -10,7 +10,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 /// second one finds the end of a connection before its request is served. A read takes up to 64 KiB
 /// from a client, and more from a node that sends long frames.
 public final class ReadSizes extends AdaptiveRecvByteBufAllocator {
-  private static final int LONG_BYTES = 256 << 10;
+  private static final int LONG_BYTES = 512 << 10;
 
   private boolean allowsLongReads;
 
