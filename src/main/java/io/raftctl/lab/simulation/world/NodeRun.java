@@ -2,7 +2,6 @@ package io.raftctl.lab.simulation.world;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NodeLog;
-import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.NodeConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.coverage.TurnCoverage;
@@ -38,27 +37,22 @@ import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
-import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.RoundTrips;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGenerator.SplittableGenerator;
-import org.jspecify.annotations.Nullable;
 
 /// A simulated node from one start to its next crash: the production code of loop and storage, and
 /// substitutes for its threads.
@@ -92,16 +86,10 @@ public final class NodeRun implements AutoCloseable {
   private final TurnCoverage turnCoverage;
   private final TurnWork work;
 
-  /// The addresses of the members in `followed`, the configuration after the last turn.
-  private final SortedMap<NodeId, Address> memberAddresses = new TreeMap<>();
-
-  private Configuration followed;
+  private final KnownAddresses addresses;
 
   /// The snapshots that were compared with those of the other nodes.
   private List<Snapshot> held = List.of();
-
-  /// The addresses that other nodes have sent to this one.
-  private final SortedMap<NodeId, Address> reportedAddresses = new TreeMap<>();
 
   private final RoundTrips roundTrips = new RoundTrips();
   private final PeerDistances distances;
@@ -134,6 +122,7 @@ public final class NodeRun implements AutoCloseable {
     this.id = node.id();
     this.world = node.world();
     this.random = node.random();
+    addresses = new KnownAddresses(node);
     served = new ObservedNode(node, this);
     pending = served.pending();
     RaftConfig config = config();
@@ -191,8 +180,7 @@ public final class NodeRun implements AutoCloseable {
     ticks = new Ticks(1_000 * node.tickMicros(), 1_000 * begun);
     leaseClock = new LeaseClock(node.clock(), 1_000 * node.tickMicros());
     distances = new PeerDistances(config, Duration.ofNanos(1_000 * node.tickMicros()), notes);
-    followed = raft.members();
-    memberAddresses.putAll(MemberAddresses.of(followed, settings()));
+    addresses.follow(raft.members());
     // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
     Duration tick = Duration.ofNanos(1_000 * NodeConfig.TICK_MICROS);
     served.begin(
@@ -244,12 +232,8 @@ public final class NodeRun implements AutoCloseable {
         null);
   }
 
-  private SortedMap<NodeId, Address> settings() {
-    return world.voters().contains(id) ? world.settings() : new TreeMap<>();
-  }
-
-  SortedMap<NodeId, Address> memberAddresses() {
-    return memberAddresses;
+  KnownAddresses addresses() {
+    return addresses;
   }
 
   private void send(List<Message> messages) {
@@ -258,29 +242,18 @@ public final class NodeRun implements AutoCloseable {
       node.disk().sent(loop.raft(), messages);
     }
     for (Message message : messages) {
-      Address address = addressOf(message.to());
+      Address address = addresses.of(message.to());
       if (address != null) {
         world.send(node, message, address);
       }
     }
   }
 
-  /// The address for messages to `receiver`: the one in the configuration, or the one that the
-  /// receiver has sent if the configuration has none or no node answers there any more.
-  private @Nullable Address addressOf(NodeId receiver) {
-    Address placed = memberAddresses.get(receiver);
-    boolean answered =
-        placed != null && (!world.config().has(FaultConfig.MOVES) || world.at(placed) != null);
-    return answered ? placed : reportedAddresses.get(receiver);
-  }
-
   /// Receives a message, which contains the address of its sender.
   public void arrive(Packet packet) {
-    reportedAddresses.put(packet.message().from(), packet.sender());
+    addresses.learn(packet.message().from(), packet.sender());
     if (packet.message() instanceof Message.TermReply reply) {
-      reply
-          .addresses()
-          .forEach((node, at) -> reportedAddresses.putIfAbsent(node, Address.parse(at)));
+      reply.addresses().forEach((node, at) -> addresses.learnIfUnknown(node, Address.parse(at)));
     }
     arrive(new Input.Received(packet.message(), packet.incarnation(), packet.formats()));
   }
@@ -409,11 +382,7 @@ public final class NodeRun implements AutoCloseable {
       held = storage.held();
       held.forEach(snapshot -> world.safety().holds(id, node.identified(snapshot)));
     }
-    if (!raft.members().equals(followed)) {
-      followed = raft.members();
-      memberAddresses.clear();
-      memberAddresses.putAll(MemberAddresses.of(followed, settings()));
-    }
+    addresses.follow(raft.members());
     node.turned(loop);
     // A scenario about consensus must show no reads that nobody has sent.
     served.turned(NodeStatus.of(loop, null), world.isStoreUsed());
@@ -555,24 +524,6 @@ public final class NodeRun implements AutoCloseable {
         && Math.max(logged.index(), installed.index()) <= held.get(held.size() - 2).last().index();
   }
 
-  /// Sends the address of this node to all nodes that it knows. In production, the connections do
-  /// this.
-  private void introduce() {
-    SortedMap<NodeId, Address> reached = new TreeMap<>(reportedAddresses);
-    reached.putAll(memberAddresses);
-    for (NodeId peer : reached.keySet()) {
-      Address there = addressOf(peer);
-      if (!peer.equals(id) && there != null) {
-        world.introduce(node, peer, there);
-      }
-    }
-  }
-
-  /// Another node has sent its address.
-  public void learnAddress(NodeId from, Address at) {
-    reportedAddresses.put(from, at);
-  }
-
   /// Starts the timers of the node.
   void begin() {
     planWaking();
@@ -600,7 +551,7 @@ public final class NodeRun implements AutoCloseable {
   }
 
   private void introduceAgain() {
-    introduce();
+    addresses.introduce();
     int ticks = Math.max(INTRODUCTION_TICKS, world.config().core().electionTicks());
     plan(ticks * node.tickMicros(), this::introduceAgain);
   }

@@ -302,7 +302,7 @@ public final class SimulatedNode {
     if (node.equals(id)) {
       return address;
     }
-    return run == null ? null : run.memberAddresses().get(node);
+    return run == null ? null : run.addresses().ofMembers().get(node);
   }
 
   /// The running node, or null.

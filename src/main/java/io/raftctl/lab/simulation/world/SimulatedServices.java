@@ -85,7 +85,7 @@ public final class SimulatedServices implements Background {
     this.node = node;
     this.run = run;
     Node served = run.served;
-    SortedMap<NodeId, Address> members = run.memberAddresses();
+    SortedMap<NodeId, Address> members = run.addresses().ofMembers();
     Admission admission =
         new Admission(
             served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.DEFAULT_BYTES_MAX);
@@ -175,10 +175,10 @@ public final class SimulatedServices implements Background {
   /// Takes the request of a node that joins or has moved.
   public CompletableFuture<?> register(
       MemberRequest request, long incarnation, boolean isPassedOn) {
-    SortedMap<NodeId, Address> addresses = new TreeMap<>(run.memberAddresses());
+    SortedMap<NodeId, Address> addresses = new TreeMap<>(run.addresses().ofMembers());
     addresses.put(node.id(), node.address());
     MemberService members =
-        new MemberService("", run.served, addresses, link, run::learnAddress, this);
+        new MemberService("", run.served, addresses, link, run.addresses()::learn, this);
     return start(
         () ->
             members

@@ -189,7 +189,7 @@ public final class World {
     if (node != null && node.address().equals(there)) {
       NodeRun run = node.run();
       if (run != null) {
-        run.learnAddress(from.id(), at);
+        run.addresses().learn(from.id(), at);
       }
       if (config.links().areLong()) {
         network.carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
