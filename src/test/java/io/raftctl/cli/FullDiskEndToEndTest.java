@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.EtcdMembers;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -81,6 +82,8 @@ class FullDiskEndToEndTest {
     assertThat(refused.err()).hasLineCount(1).contains("the disk of node 1, which leads, is full");
     shell.assertOk("v\n", "get", "k");
     assertThat(shell.run("status").out()).contains("disk of 1: it is full");
+    shell.run("snapshot", "save", "backup.snap").assertExit(0);
+    shell.run("snapshot", "verify", "backup.snap").assertExit(0);
 
     disk.makeRoom();
     shell.assertOk("OK\n", "put", "k", "w", "--timeout", "20s");
@@ -182,6 +185,16 @@ class FullDiskEndToEndTest {
     run.assertExit(6);
     assertThat(run.out()).isEmpty();
     assertThat(run.err()).hasLineCount(1).contains("No space left on device; make room");
+  }
+
+  @Test
+  @LongRun
+  void etcdMemberWarnsThatItsQuotaDoesNotFit() throws Exception {
+    try (EtcdMembers members = new EtcdMembers(folder, "http")) {
+      members.data = "small/data";
+      members.launch(1);
+      members.awaitLog(1, "MiB does not fit on this disk of ");
+    }
   }
 
   /// Fills several segments with one command that ends in a long word, and leaves a small state.

@@ -83,11 +83,9 @@ public final class EtcdCommand extends Subcommand {
     }
     ForegroundNode node = ForegroundNode.start(settings, null, log, report);
     MemberDirectory.markAsUsed(settings.data(), log::warn);
-    String unreachable =
-        FlagSettings.quotaWarning(settings.etcd().quotaBytes(), Runtime.getRuntime().maxMemory());
-    if (!unreachable.isEmpty()) {
-      log.warn(unreachable);
-    }
+    Quota quota = new Quota(settings.etcd().quotaBytes());
+    quota.heapWarning(Runtime.getRuntime().maxMemory()).ifPresent(log::warn);
+    quota.diskWarning(settings.data().toFile().getTotalSpace()).ifPresent(log::warn);
     String warning = warning(settings);
     if (!warning.isEmpty()) {
       log.warn(warning);

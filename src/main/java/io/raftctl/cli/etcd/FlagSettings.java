@@ -28,13 +28,6 @@ import java.util.stream.Stream;
 
 /// Converts the values of etcd's flags to the settings of a node, with the defaults of etcd.
 final class FlagSettings {
-  private static final long QUOTA_BYTES_DEFAULT = 2L << 30;
-
-  /// The heap for a key of Kubernetes, and the size of its value.
-  private static final int USUAL_KEY_HEAP_BYTES = 200;
-
-  private static final int USUAL_VALUE_BYTES = 5 << 10;
-
   /// The name of a member without `--name`.
   static final String NAME = "default";
 
@@ -150,7 +143,7 @@ final class FlagSettings {
         (int)
             flags.number(
                 "max-request-bytes", CommandSize.DEFAULT_BYTES_MAX, 1, CommandSize.BYTES_MAX),
-        quotaBytes(flags),
+        Quota.of(flags).bytes(),
         Long.MAX_VALUE,
         retention(flags),
         flags.parse(flags.nameOf("watch-progress-notify-interval"), "0", FlagSettings::interval),
@@ -190,26 +183,6 @@ final class FlagSettings {
   private static int learnersMax(FlagValues flags) {
     String flag = flags.nameOf("max-learners");
     return (int) flags.number(flag, flags.has(flag) ? 0 : 1, 0, Integer.MAX_VALUE);
-  }
-
-  /// As in etcd, 0 means 2 GiB, and a negative number no quota. Releases before 0.5.0 had no
-  /// default quota, so the default is never less than the size that their heap could hold.
-  private static long quotaBytes(FlagValues flags) {
-    long bytes = flags.number("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
-    long byDefault = Math.max(QUOTA_BYTES_DEFAULT, Runtime.getRuntime().maxMemory() / 3 * 2);
-    return bytes == 0 ? byDefault : bytes > 0 ? bytes : Long.MAX_VALUE;
-  }
-
-  /// Warns of a raised quota that values of a usual size cannot reach, because the heap is too
-  /// small for their keys; otherwise empty.
-  static String quotaWarning(long quotaBytes, long heapBytes) {
-    long keys = heapBytes / 3 * 2 / USUAL_KEY_HEAP_BYTES;
-    boolean isRaised = quotaBytes > QUOTA_BYTES_DEFAULT && quotaBytes < Long.MAX_VALUE;
-    return isRaised && quotaBytes / keys > USUAL_VALUE_BYTES
-        ? ("a heap of %d MiB holds about %d keys, so the quota is reached only if their values"
-                + " have %d bytes on average; for more keys, raise -Xmx in RAFTCTL_JAVA_OPTS")
-            .formatted(heapBytes >> 20, keys, quotaBytes / keys)
-        : "";
   }
 
   /// raftctl signs logins with its own key, so only the `ttl` of a JSON Web Token counts.
