@@ -111,7 +111,9 @@ public final class IncomingLoader {
   }
 
   private Load newLoad(Snapshot snapshot) {
-    boolean loadsLater = isLoadDeferred.getAsBoolean();
+    // The values of a long snapshot are copied, and the node's own ones first make room for them.
+    boolean loadsLater =
+        isLoadDeferred.getAsBoolean() || (values.isUsed() && !fitsIntoValueFile(snapshot));
     IncomingReader incoming = receiver.newReader();
     Load created = new Load(incoming, new FutureTask<>(() -> read(incoming, snapshot, loadsLater)));
     load = created;
@@ -157,9 +159,13 @@ public final class IncomingLoader {
       throws IOException {
     AppliedState.requireConfiguration(reader);
     if (AppliedState.formats(reader.header().configuration()) >= FormatVersion.RELEASE_0_5
-        && snapshot.bytes() <= Integer.MAX_VALUE) {
+        && fitsIntoValueFile(snapshot)) {
       loader.leaveValuesInPlace();
     }
     return LoadedSnapshot.load(reader, machine, loader);
+  }
+
+  private static boolean fitsIntoValueFile(Snapshot snapshot) {
+    return snapshot.bytes() <= Integer.MAX_VALUE;
   }
 }

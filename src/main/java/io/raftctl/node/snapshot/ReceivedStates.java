@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A snapshot is usually loaded while it arrives ([IncomingLoader]). If the node's own state is
 /// large, both might not fit into the heap. Then the snapshot is only verified at first. When the
-/// core installs it, the applier discards the old state, and waits until the new one is loaded.
+/// core installs it, the applier discards the old state, and waits until the new one is loaded. The
+/// files of the old state are removed before that, because the new values need their space.
 public final class ReceivedStates {
   /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 50;
@@ -97,7 +98,7 @@ public final class ReceivedStates {
     } else if (last.index() > applier.applied().index()) {
       awaited = last;
       applier.discardState();
-      moving.execute(this::loadAwaited);
+      saver.removeDiscardedState(last, this::loadAwaited);
     }
   }
 

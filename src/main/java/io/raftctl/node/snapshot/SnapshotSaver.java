@@ -1,6 +1,7 @@
 package io.raftctl.node.snapshot;
 
 import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.FormatVersion;
@@ -199,6 +200,32 @@ public final class SnapshotSaver {
               values.wakeLoop();
             });
     return done;
+  }
+
+  /// Removes the snapshots before an installed one, and the values of the state that the node has
+  /// just discarded.
+  ///
+  /// @param next runs afterwards, on the thread that receives snapshots
+  void removeDiscardedState(EntryId installed, Runnable next) {
+    ValueStore.Round round = values.beginRound();
+    Runnable remove =
+        () -> {
+          removeBefore(installed, round);
+          next.run();
+        };
+    // A snapshot that is being written still needs the values, and a load needs its snapshot.
+    environment.saving().execute(() -> environment.moving().execute(remove));
+  }
+
+  private void removeBefore(EntryId installed, ValueStore.Round round) {
+    try {
+      store.removeBefore(installed);
+      values.files().keepOnly(store.valueFiles(), round.number());
+      removeUnusedValues();
+    } catch (IOException e) {
+      report.accept("cannot remove old snapshots: " + e.getMessage());
+    }
+    environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
   }
 
   private void saveInBackground(@Nullable AppliedState now, Job job) {

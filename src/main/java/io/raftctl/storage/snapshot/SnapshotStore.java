@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The snapshots of a data directory: the newest one, and the one before it in case the newest is
@@ -366,11 +367,19 @@ public final class SnapshotStore {
 
   /// The same, but only so many snapshots remain.
   public void removeAllBut(int kept) throws IOException {
+    remove(held -> snapshots.indexOf(held) < snapshots.size() - kept);
+  }
+
+  /// The same, but the snapshots from `first` on remain.
+  public void removeBefore(EntryId first) throws IOException {
+    remove(held -> held.last().index() < first.index());
+  }
+
+  private void remove(Predicate<Snapshot> isOld) throws IOException {
     List<Snapshot> old;
     synchronized (damaged) {
-      int count = Math.max(0, snapshots.size() - kept);
-      old = snapshots.subList(0, count);
-      snapshots = List.copyOf(snapshots.subList(count, snapshots.size()));
+      old = snapshots.stream().filter(isOld).toList();
+      snapshots = snapshots.stream().filter(held -> !old.contains(held)).toList();
     }
     List<String> names = new ArrayList<>(old.stream().map(gone -> name(gone.last())).toList());
     disk.list().stream().filter(SnapshotNames::isDamaged).forEach(names::add);

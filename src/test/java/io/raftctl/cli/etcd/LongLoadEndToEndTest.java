@@ -51,7 +51,7 @@ class LongLoadEndToEndTest {
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(64);
   private static final int WRITES_PER_MINUTE = 30_000;
 
-  /// The figures of docs/operate/capacity.md, and the data once more for a received snapshot.
+  /// The figure of docs/operate/capacity.md.
   private static final long DISK_BYTES_MAX = 4 * DATA_BYTES + (500 << 20);
 
   /// One for each value file, and some for the log, the sockets and Java.

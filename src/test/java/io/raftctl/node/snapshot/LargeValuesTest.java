@@ -252,6 +252,47 @@ class LargeValuesTest {
   }
 
   @Test
+  void valuesOfADiscardedStateMakeRoomForThoseOfTheSnapshot() {
+    ValueNode follower = followerThatMissedOverwrites();
+
+    follower.receive(node.send(1_000));
+    follower.disk.limit(follower.disk.used());
+    follower.work();
+    follower.pass();
+
+    assertThat(follower.applier.isWaiting()).isFalse();
+    assertThat(follower.state()).isEqualTo(node.state());
+    follower.disk.limit(Long.MAX_VALUE);
+    assertThat(restarted(follower).state()).isEqualTo(node.state());
+  }
+
+  @Test
+  void readerOfADiscardedStateKeepsItsValues() {
+    ValueNode follower = followerThatMissedOverwrites();
+    try (var _ = follower.values.files().pin()) {
+      KeyValue old = follower.get("key 2");
+
+      follower.receive(node.send(1_000));
+      follower.work();
+
+      assertThat(old.value()).isEqualTo(ValueNode.value(102));
+    }
+  }
+
+  /// It discards its state before it loads a snapshot. `node` has a newer, smaller one.
+  private ValueNode followerThatMissedOverwrites() {
+    ValueNode follower =
+        ValueNode.fresh(FormatVersion.NEWEST, new ValueOptions(8, 1_000, 2_000, 0));
+    fill(follower, 80, 100);
+    follower.snapshot();
+    fill(node, 50, 100);
+    fill(node, 50, 200);
+    node.compact();
+    node.snapshot();
+    return follower;
+  }
+
+  @Test
   void commandThatNeedsACorruptValueWaitsForItsRepair() throws IOException {
     fill(node, 5, 100);
     node.corrupt(ValueNode.value(102));
