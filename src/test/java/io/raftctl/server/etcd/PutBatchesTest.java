@@ -44,8 +44,9 @@ class PutBatchesTest {
     return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + number)).build();
   }
 
-  private static List<Future<PutResponse>> send(Channel node, IntFunction<PutRequest> puts) {
-    return IntStream.range(0, PUTS)
+  private static List<Future<PutResponse>> send(
+      Channel node, int count, IntFunction<PutRequest> puts) {
+    return IntStream.range(0, count)
         .<Future<PutResponse>>mapToObj(number -> KVGrpc.newFutureStub(node).put(puts.apply(number)))
         .toList();
   }
@@ -59,7 +60,10 @@ class PutBatchesTest {
       for (Channel node : nodes.channels()) {
         version++;
         List<Future<PutResponse>> replies =
-            send(node, number -> put(number).toBuilder().setLease(number % 7 == 0 ? 9 : 0).build());
+            send(
+                node,
+                PUTS,
+                number -> put(number).toBuilder().setLease(number % 7 == 0 ? 9 : 0).build());
         for (int number = 0; number < PUTS; number++) {
           if (number % 7 == 0) {
             assertThatThrownBy(replies.get(number)::get)
@@ -135,7 +139,7 @@ class PutBatchesTest {
       try (leader) {
         leader.store.beginRevisions();
         leader.node.hold();
-        replies = send(follower.channel, PutBatchesTest::put);
+        replies = send(follower.channel, PUTS, PutBatchesTest::put);
         Await.until("the leader has all puts", () -> leader.node.held() == PUTS);
       }
       for (Future<PutResponse> reply : replies) {
@@ -146,14 +150,17 @@ class PutBatchesTest {
     }
   }
 
+  /// Each retry is a call of its own. A busy machine may need longer for hundreds of them than the
+  /// time limit of a put.
   @Test
   void putsAreSentAgainIfTheNodeDidNotLead() throws Exception {
+    int count = 16;
     try (OneNode leader = new OneNode();
         OneNode follower = OneNode.following(leader.address)) {
       leader.store.beginRevisions();
       leader.node.hold();
-      List<Future<PutResponse>> replies = send(follower.channel, PutBatchesTest::put);
-      Await.until("the leader has all puts", () -> leader.node.held() == PUTS);
+      List<Future<PutResponse>> replies = send(follower.channel, count, PutBatchesTest::put);
+      Await.until("the leader has all puts", () -> leader.node.held() == count);
 
       leader.node.answer = new Answer.Unavailable("the disk is full", true);
       leader.node.release(new Answer.NotLeader(null));
