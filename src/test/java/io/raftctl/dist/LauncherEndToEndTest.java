@@ -275,7 +275,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
-    void onlyNewMembersOptimizeTheirCodeLater() throws Exception {
+    void newMembersOptimizeTheirCodeLaterThanFounders() throws Exception {
       String java = fakeJavaHome("echo \"$@\"").toString();
       String later = "Tier2InvokeNotifyFreqLog=17";
       for (Order joining :

@@ -213,7 +213,7 @@ public final class SnapshotSaver {
           removeBefore(installed, round);
           next.run();
         };
-    // A snapshot that is being written still needs the values, and a load needs its snapshot.
+    // Waits for both threads: a save in progress needs the values, and a load its snapshot.
     environment.saving().execute(() -> environment.moving().execute(remove));
   }
 

@@ -12,7 +12,6 @@ import java.time.Duration;
 /// is abandoned, or if a sync of it fails. It also cancels itself if the transfer stalls, so that a
 /// partly loaded state does not stay in the heap.
 public final class IncomingReader {
-
   private final Disk.File file;
   private final String name;
   private final Snapshot snapshot;
