@@ -98,7 +98,7 @@ public final class BenchCommand extends Subcommand {
       start     from the start of a new cluster to its first accepted write
       failover  from killing the leader to the next accepted write
       size      memory of a node with 1 GB of values, and the time of its restart
-          idle      CPU time of the nodes while the cluster is idle
+      idle      CPU time of the nodes while the cluster is idle
       command   durations of 'raftctl get' and 'raftctl status'
 
     Keys that begin with 'bench' stay in the clusters of -e and --against.
