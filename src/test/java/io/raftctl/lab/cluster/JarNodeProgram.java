@@ -35,6 +35,12 @@ final class JarNodeProgram implements NodeProgram {
     return LocalCluster.start(plan, registry, program, preparation);
   }
 
+  /// Changes the command line of such a node, so that it runs another jar.
+  static void replaceJar(List<String> words, Path jar) {
+    words.set(words.indexOf("-jar") + 1, jar.toString());
+    words.removeIf(word -> word.startsWith("-XX:AOTCache="));
+  }
+
   @Override
   public List<String> command(
       NodeDescription node,

@@ -93,8 +93,7 @@ class UpgradeEndToEndTest {
               "--tls-cert=" + certificates.resolve("node.crt"),
               "--tls-key=" + certificates.resolve("node.key")));
     } else {
-      words.set(words.indexOf("-jar") + 1, released.toString());
-      words.removeIf(word -> word.startsWith("-XX:AOTCache="));
+      JarNodeProgram.replaceJar(words, released);
     }
     return words;
   }
