@@ -3,6 +3,8 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftctl.api.Address;
+import io.raftctl.server.Requests;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;
@@ -194,6 +196,27 @@ class FullDiskEndToEndTest {
       members.data = "small/data";
       members.launch(1);
       members.awaitLog(1, "MiB does not fit on this disk of ");
+    }
+  }
+
+  @Test
+  @LongRun
+  void fullEtcdFollowerIsNotReadyAndRaisesTheAlarm() throws Exception {
+    try (EtcdMembers members = new EtcdMembers(folder, "http")) {
+      members.launch(2);
+      members.launch(3);
+      members.data = "small/data";
+      members.start(1);
+      shell = new NodeProcesses(folder, List.of(members.client(2), members.client(3)));
+      disk.fill();
+      shell.script(overAndOver("put big")).run().assertExit(0);
+
+      Address follower = Address.parse(members.client(1));
+      assertThat(Requests.get(follower, "/readyz").statusCode()).isEqualTo(503);
+      Await.until(
+          "a member with free space is unhealthy too",
+          () -> members.tryCtl(members.client(2), "endpoint health").err().contains("NOSPACE"));
+      shell.assertOk("OK\n", "put", "k", "v");
     }
   }
 
