@@ -2,6 +2,7 @@ package io.raftctl.statemachine;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 
 /// A value of the store that is kept outside the heap. Its content never changes.
 ///
@@ -14,6 +15,11 @@ public interface LargeValue {
   ///
   /// @throws UnreadableValueException if it is corrupt or gone
   byte[] read();
+
+  /// Appends the content to a buffer. After a failure, the buffer may contain corrupt bytes.
+  default void readInto(ByteBuffer target) {
+    target.put(read());
+  }
 
   /// Like [#read], but a long value need not be in memory as a whole. Its checksum is verified
   /// before this method returns.

@@ -7,6 +7,8 @@ import io.raftctl.storage.values.ValueReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A large value: first in the heap, then in a value file, and later perhaps in another one. All
@@ -66,6 +68,20 @@ final class DiskValue implements LargeValue {
   public byte[] read() {
     byte[] content = unwritten;
     return content != null ? content : fromFile(ValueReader::read);
+  }
+
+  @Override
+  public void readInto(ByteBuffer target) {
+    byte[] content = unwritten;
+    if (content != null) {
+      target.put(content);
+    } else {
+      fromFile(
+          (reader, place) -> {
+            reader.read(List.of(place), target);
+            return target;
+          });
+    }
   }
 
   @Override

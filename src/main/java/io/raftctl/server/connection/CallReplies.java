@@ -6,19 +6,12 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelPromise;
-import io.netty.util.concurrent.PromiseNotifier;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
-import io.raftctl.transport.grpc.bypass.FrameWriter;
 import io.raftctl.transport.grpc.bypass.ServerStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,10 +31,6 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   /// The estimated memory of a reply that waits, without its content.
   private static final int MESSAGE_BYTES = 256;
-
-  /// The size of a piece for a client that takes no bytes now. Its delivery shows that the client
-  /// reads again, and until then the client holds almost no memory.
-  private static final int PIECE_BYTES_MIN = 256;
 
   private final GrpcCall call;
   private final ServerStream stream;
@@ -210,66 +199,27 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
       sender = new PieceSender(call.connection());
     }
     isInMessage = true;
-    sender.send(new LongReply(message));
+    sender.send(
+        new MessagePieces(
+            message, stream, sender, this::execute, outcome -> endedLong(message, outcome)));
   }
 
-  private final class LongReply implements PieceSender.Reply {
-    private final int length;
-    private final LazyMessage.Reader reader;
-    private final boolean readsDisk;
-    private long left;
-
-    LongReply(LazyMessage message) {
-      this.length = (int) message.length();
-      this.reader = message.reader();
-      this.readsDisk = message.readsDisk();
-      this.left = FrameWriter.PREFIX_BYTES + message.length();
-    }
-
-    @Override
-    public int nextBytes() {
-      int window = stream.sendWindow();
-      int wanted = Math.clamp(window, PIECE_BYTES_MIN, PieceSender.PIECE_BYTES);
-      return (int) Math.min(left, wanted);
-    }
-
-    @Override
-    public ChannelFuture write(int bytes) {
-      ByteBuf piece = stream.channel().alloc().directBuffer(bytes, bytes);
-      if (left > length) {
-        piece.writeByte(0).writeInt(length);
-      }
-      left -= bytes;
-      if (!readsDisk) {
-        reader.fill(piece);
-        return stream.writeMessagePiece(piece);
-      }
-      ChannelPromise written = stream.channel().newPromise();
-      var _ =
-          CompletableFuture.runAsync(() -> reader.fill(piece), Thread::startVirtualThread)
-              .whenComplete((_, failure) -> execute(() -> send(piece, failure, written)));
-      return written;
-    }
-
-    /// @param failure the reason why the piece could not be filled, or null
-    private void send(ByteBuf piece, @Nullable Throwable failure, ChannelPromise written) {
-      if (failure == null && !isReleased) {
-        var _ = PromiseNotifier.cascade(stream.writeMessagePiece(piece), written);
-      } else {
-        piece.release();
-        written.tryFailure(failure == null ? new CancellationException() : failure);
-      }
-    }
-
-    @Override
-    public void ended(boolean isSent) {
-      if (isSent) {
+  private void endedLong(LazyMessage message, MessagePieces.Outcome outcome) {
+    switch (outcome) {
+      case SENT -> {
         isInMessage = false;
-        sent(MESSAGE_BYTES + (long) length);
+        sent(MESSAGE_BYTES + message.length());
         sendQueued();
-      } else {
-        call.end(Status.INTERNAL);
       }
+      // Only reads leave values on the disk, but a stream may have carried writes too.
+      case UNREADABLE -> {
+        if (isStream) {
+          call.end(Status.INTERNAL);
+        } else {
+          call.endForRetry();
+        }
+      }
+      case FAILED -> call.end(Status.INTERNAL);
     }
   }
 

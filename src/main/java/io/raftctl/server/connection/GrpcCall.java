@@ -366,6 +366,14 @@ final class GrpcCall implements ServerStream.Listener {
     }
   }
 
+  /// Ends a read in the middle of its reply, in a way that clients retry.
+  void endForRetry() {
+    if (!stream.isClosed()) {
+      abort(Status.UNAVAILABLE);
+      stream.close(ServerStream.Reset.RETRYABLE);
+    }
+  }
+
   private Metadata trailers(Status status) {
     Metadata trailers = new Metadata();
     if (isForwarded && status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {

@@ -10,6 +10,7 @@ import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
+import io.raftctl.statemachine.LargeValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -43,6 +44,9 @@ public final class LazyMessage {
   /// Whether producing the bytes may wait for the disk.
   private final boolean readsDisk;
 
+  /// The value whose pieces are the parts, or null. It can be read in their place.
+  private final @Nullable LargeValue large;
+
   private LazyMessage(
       long length, @Nullable Supplier<ByteBuffer> head, Iterable<LazyMessage> parts) {
     this(length, head, parts, false);
@@ -57,12 +61,21 @@ public final class LazyMessage {
     this.length = length;
     this.head = head;
     this.parts = parts;
+    this.large = null;
+  }
+
+  private LazyMessage(LargeValue large) {
+    this.readsDisk = true;
+    this.length = large.length();
+    this.head = null;
+    this.parts = () -> piecesOf(large);
+    this.large = large;
   }
 
   /// @param reply a message or a [MessageView]. For a view, this takes time for each element
   static LazyMessage ofReply(Object reply) {
-    if (reply instanceof MessageView.StreamedBytes bytes) {
-      return new LazyMessage(bytes.length(), null, () -> piecesOf(bytes), true);
+    if (reply instanceof LargeValue value) {
+      return new LazyMessage(value);
     }
     if (!(reply instanceof MessageView view)) {
       return of((Message) reply);
@@ -74,9 +87,9 @@ public final class LazyMessage {
     return all;
   }
 
-  private static Iterator<LazyMessage> piecesOf(MessageView.StreamedBytes bytes) {
-    InputStream content = bytes.content().get();
-    return IntStream.iterate(bytes.length(), left -> left > 0, left -> left - WHOLE_BYTES_MAX)
+  private static Iterator<LazyMessage> piecesOf(LargeValue value) {
+    InputStream content = value.open();
+    return IntStream.iterate(value.length(), left -> left > 0, left -> left - WHOLE_BYTES_MAX)
         .mapToObj(left -> ofNext(content, Math.min(left, WHOLE_BYTES_MAX)))
         .iterator();
   }
@@ -170,6 +183,9 @@ public final class LazyMessage {
   private static <T> LazyMessage repeated(
       int number, List<T> values, Function<? super T, LazyMessage> element) {
     Function<T, LazyMessage> field = value -> element.apply(value).asField(number);
+    if (values.size() == 1) {
+      return field.apply(values.getFirst());
+    }
     long length = 0;
     boolean readsDisk = false;
     for (T value : values) {
@@ -177,7 +193,7 @@ public final class LazyMessage {
       length += one.length;
       readsDisk |= one.readsDisk;
     }
-    return new LazyMessage(length, null, () -> values.stream().map(field).iterator(), readsDisk);
+    return new LazyMessage(length, null, MessageView.mapped(values, field), readsDisk);
   }
 
   /// Whether the thread that serves the sockets must leave the [#reader] to another one.
@@ -221,16 +237,27 @@ public final class LazyMessage {
     void fill(ByteBuf target) {
       while (target.isWritable()) {
         if (current.hasRemaining()) {
-          int count = Math.min(current.remaining(), target.writableBytes());
-          target.writeBytes(current.slice(current.position(), count));
-          current.position(current.position() + count);
+          int end = current.limit();
+          current.limit(current.position() + Math.min(current.remaining(), target.writableBytes()));
+          target.writeBytes(current);
+          current.limit(end);
         } else if (open.element().hasNext()) {
-          LazyMessage next = open.element().next();
-          current = next.head == null ? current : next.head.get();
-          open.push(next.parts.iterator());
+          begin(open.element().next(), target);
         } else {
           open.pop();
         }
+      }
+    }
+
+    /// A large value that fits goes from its file into the buffer, without a copy in the heap.
+    private void begin(LazyMessage next, ByteBuf target) {
+      if (next.large != null && next.length <= target.writableBytes()) {
+        int length = next.large.length();
+        next.large.readInto(target.internalNioBuffer(target.writerIndex(), length));
+        target.writerIndex(target.writerIndex() + length);
+      } else {
+        current = next.head == null ? current : next.head.get();
+        open.push(next.parts.iterator());
       }
     }
   }

@@ -2,50 +2,49 @@ package io.raftctl.server.connection;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import java.io.InputStream;
+import io.raftctl.statemachine.LargeValue;
 import java.util.AbstractList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Stands for a message with long fields, whose content is made only while it is encoded. A method
 /// of gRPC may send it in place of the message.
 ///
 /// @param rest the message without these fields
-/// @param lateFields their content by their numbers: messages, views or [StreamedBytes]; one
-///   element if the field is not repeated
+/// @param lateFields their content by their numbers: messages, views or [LargeValue]s; one element
+///   if the field is not repeated
 public record MessageView(Message rest, SortedMap<Integer, List<?>> lateFields) {
   /// A list up to this length is not worth a view.
   public static final int SHORT_LIST_MAX = 64;
 
-  /// The content of a field of the type `bytes`, which is read from the disk.
-  public record StreamedBytes(int length, Supplier<InputStream> content) {}
-
   /// A view with one late field.
   public MessageView(Message rest, int number, List<?> values) {
-    this(rest, new TreeMap<>(Map.of(number, values)));
+    this(rest, new TreeMap<>());
+    lateFields.put(number, values);
   }
 
   /// @param source must not change
   /// @param element makes a message or a view, each time that it is needed
   public static <T> MessageView of(
       Message rest, int number, List<T> source, Function<T, ?> element) {
-    List<Object> values =
-        new AbstractList<>() {
-          @Override
-          public Object get(int index) {
-            return element.apply(source.get(index));
-          }
+    return new MessageView(rest, number, mapped(source, element));
+  }
 
-          @Override
-          public int size() {
-            return source.size();
-          }
-        };
-    return new MessageView(rest, number, values);
+  /// A list that computes an element at each access.
+  static <T, R> List<R> mapped(List<T> source, Function<T, R> element) {
+    return new AbstractList<>() {
+      @Override
+      public R get(int index) {
+        return element.apply(source.get(index));
+      }
+
+      @Override
+      public int size() {
+        return source.size();
+      }
+    };
   }
 
   /// The fields in the order of their numbers, as in [Message#getAllFields].

@@ -1,6 +1,7 @@
 package io.raftctl.server.connection;
 
 import io.netty.channel.ChannelFuture;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,12 @@ public final class PieceSender {
   /// The largest piece.
   public static final int PIECE_BYTES = 64 << 10;
 
+  private static final int READ_AHEAD_BYTES_MAX = 1 << 20;
+
+  /// Replies read ahead only within this part of their memory pool, so that slow clients leave the
+  /// rest to others.
+  private static final int READ_AHEAD_SHARE_DIVISOR = 4;
+
   private static final int NOT_STALLED = -1;
 
   private final Connection connection;
@@ -21,7 +28,8 @@ public final class PieceSender {
 
   /// The source of the pieces.
   public interface Reply {
-    /// The size of the next piece, at most [#PIECE_BYTES]; 0 at the end.
+    /// The size of the next piece, at most [#PIECE_BYTES]; 0 at the end. A reply that reads ahead
+    /// may ask for several pieces at once, up to [#readAheadBytes].
     int nextBytes();
 
     /// Encodes the next piece, and writes and flushes it.
@@ -42,6 +50,20 @@ public final class PieceSender {
     assert reply == null;
     reply = next;
     connection.all.inTurn(() -> takeMemory(next));
+  }
+
+  /// The bytes that a reply may read from the disk in one step now.
+  int readAheadBytes() {
+    Budget budget = connection.all.budget();
+    long free = budget.limit(Share.REPLIES) / READ_AHEAD_SHARE_DIVISOR - budget.used(Share.REPLIES);
+    return Math.clamp(free, PIECE_BYTES, READ_AHEAD_BYTES_MAX);
+  }
+
+  /// Notes that the client has taken one of several pieces.
+  void noteProgress() {
+    if (stalledSince != NOT_STALLED) {
+      stalledSince = connection.second();
+    }
   }
 
   private void takeMemory(Reply sent) {

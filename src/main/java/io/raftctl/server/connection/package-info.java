@@ -2,7 +2,7 @@
 ///
 /// ```
 ///   Connections --> Connection --+--> HttpConnection (in server.http)
-///   places          one client   +--> GrpcCalls --> GrpcCall --> CallReplies --> LazyMessage
+///   places          one client   +--> GrpcCalls --> GrpcCall --> CallReplies --> MessagePieces
 ///                                     frames        requests     replies         long replies
 ///                       both protocols send long replies through a PieceSender
 /// ```

@@ -12,6 +12,7 @@ import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnResponse;
 import io.raftctl.server.connection.MessageView;
+import io.raftctl.statemachine.LargeValue;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.Result;
@@ -153,11 +154,10 @@ final class StoreReplies {
   }
 
   private static Object keyValueOrView(io.raftctl.store.request.KeyValue pair) {
-    return pair.isLarge()
+    LargeValue value = pair.largeValue();
+    return value != null
         ? new MessageView(
-            keyValue(pair.withoutValue()),
-            KeyValue.VALUE_FIELD_NUMBER,
-            List.of(new MessageView.StreamedBytes(pair.valueLength(), pair::openValue)))
+            keyValue(pair.withoutValue()), KeyValue.VALUE_FIELD_NUMBER, List.of(value))
         : keyValue(pair);
   }
 

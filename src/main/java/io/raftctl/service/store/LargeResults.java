@@ -3,6 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.node.Node;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.budget.Share;
 import io.raftctl.store.request.Result;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,9 @@ final class LargeResults {
   /// The values of a longer result are read one by one while its reply is sent.
   private static final int LOADED_BYTES_MAX = 4 << 20;
 
+  /// The same for gRPC, which is faster if it reads the values directly into its buffers.
+  private static final int GRPC_LOADED_BYTES_MAX = 256 << 10;
+
   /// A loaded result takes at most this part of the memory for reads, because a slow client holds
   /// it for long.
   private static final int LOADED_SHARE_DIVISOR = 4;
@@ -29,7 +33,7 @@ final class LargeResults {
     this.atLength = atLength;
   }
 
-  /// The result with its values in the heap, unless it is very long.
+  /// The result with its values in the heap, unless it is long.
   ///
   /// @param listBytes the memory that the result takes without its values
   CompletableFuture<Result> loaded(Caller caller, Result result, long listBytes) {
@@ -44,7 +48,8 @@ final class LargeResults {
     long share = caller.memory().account().limit(Share.READS) / LOADED_SHARE_DIVISOR;
     // Some APIs send the value of a single key as a whole.
     boolean isOneKey = result instanceof Result.Range range && range.pairs().size() == 1;
-    boolean loads = isOneKey || bytes <= Math.min(LOADED_BYTES_MAX, share);
+    int bytesMax = caller.api() == ClientApi.ETCD ? GRPC_LOADED_BYTES_MAX : LOADED_BYTES_MAX;
+    boolean loads = isOneKey || bytes <= Math.min(bytesMax, share);
     return caller
         .memory()
         .awaitRead(listBytes + (loads ? bytes : 0))

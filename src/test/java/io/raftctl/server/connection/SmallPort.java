@@ -117,10 +117,14 @@ final class SmallPort implements AutoCloseable {
   }
 
   ManagedChannel channel() {
+    return channel(64 << 10);
+  }
+
+  ManagedChannel channel(int windowBytes) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
             .usePlaintext()
-            .flowControlWindow(64 << 10)
+            .flowControlWindow(windowBytes)
             .maxInboundMessageSize(1 << 30)
             .build();
     channels.add(channel);

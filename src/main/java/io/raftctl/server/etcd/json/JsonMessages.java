@@ -13,6 +13,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.server.connection.MessageView;
+import io.raftctl.statemachine.LargeValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -151,8 +152,8 @@ public final class JsonMessages {
       if (element instanceof ByteString bytes) {
         printBase64(bytes.newInput(), text.append('"'));
         text.append('"');
-      } else if (element instanceof MessageView.StreamedBytes bytes) {
-        printBase64(bytes.content().get(), text.append('"'));
+      } else if (element instanceof LargeValue large) {
+        printBase64(large.open(), text.append('"'));
         text.append('"');
       } else {
         print(element, text);

@@ -62,6 +62,9 @@ public final class ServerStream {
     /// The reply is complete, and the rest of the request is not needed (RFC 9113, §8.1).
     DONE(Http2Error.NO_ERROR),
     CANCELLED(Http2Error.CANCEL),
+    /// The only code that gRPC reports as `UNAVAILABLE`. The call must have changed nothing,
+    /// because clients and proxies may send it again.
+    RETRYABLE(Http2Error.REFUSED_STREAM),
     /// Clients of etcd resume a stream after it.
     FAILED(Http2Error.INTERNAL_ERROR);
 
