@@ -165,7 +165,7 @@ public final class IncomingLoader {
     return LoadedSnapshot.load(reader, machine, loader);
   }
 
-  private static boolean fitsIntoValueFile(Snapshot snapshot) {
-    return snapshot.bytes() <= Integer.MAX_VALUE;
+  private boolean fitsIntoValueFile(Snapshot snapshot) {
+    return snapshot.bytes() <= values.options().inPlaceBytesMax();
   }
 }

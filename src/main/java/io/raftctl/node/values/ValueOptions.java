@@ -8,13 +8,25 @@ package io.raftctl.node.values;
 /// @param unwrittenBytesMax commands wait while so many bytes of large values are not written yet
 /// @param oldStateBytesMax a state that takes more of the heap is discarded before a received
 ///   snapshot is loaded, because both might not fit
+/// @param inPlaceBytesMax a received snapshot up to this size may become a value file. The values
+///   of a longer one are copied
 public record ValueOptions(
-    int smallBytesMax, int fileBytes, long unwrittenBytesMax, long oldStateBytesMax) {
+    int smallBytesMax,
+    int fileBytes,
+    long unwrittenBytesMax,
+    long oldStateBytesMax,
+    int inPlaceBytesMax) {
   public static final int SMALL_BYTES_MAX = 256;
 
   private static final int FILE_BYTES = 32 << 20;
   private static final long UNWRITTEN_BYTES_MAX = 16 << 20;
   private static final int BATCH_BYTES_MAX = 256 << 10;
+
+  /// Options with which a received snapshot may be as long as the offsets in a value file allow.
+  public ValueOptions(
+      int smallBytesMax, int fileBytes, long unwrittenBytesMax, long oldStateBytesMax) {
+    this(smallBytesMax, fileBytes, unwrittenBytesMax, oldStateBytesMax, Integer.MAX_VALUE);
+  }
 
   /// The options of a production node.
   public static ValueOptions forHeap(long heapBytes) {

@@ -16,12 +16,15 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Values in files: their way there, their cleaning, their transfer and their repair.
 class LargeValuesTest {
@@ -234,8 +237,7 @@ class LargeValuesTest {
   void largeStateIsDiscardedBeforeASnapshotIsLoaded() {
     fill(node, 50, 100);
     node.snapshot();
-    ValueNode follower =
-        ValueNode.fresh(FormatVersion.NEWEST, new ValueOptions(8, 1_000, 2_000, 0));
+    ValueNode follower = ValueNode.fresh(FormatVersion.NEWEST, ValueNode.SMALL_HEAP);
     fill(follower, 10, 100);
 
     follower.receive(node.send(1_000));
@@ -251,11 +253,18 @@ class LargeValuesTest {
     assertThat(follower.state()).isEqualTo(node.state());
   }
 
-  @Test
-  void valuesOfADiscardedStateMakeRoomForThoseOfTheSnapshot() {
-    ValueNode follower = followerThatMissedOverwrites();
+  static List<ValueOptions> discardingOptions() {
+    return List.of(ValueNode.SMALL_HEAP, ValueNode.SNAPSHOT_TOO_LONG);
+  }
+
+  @ParameterizedTest
+  @MethodSource("discardingOptions")
+  void valuesOfADiscardedStateMakeRoomForThoseOfTheSnapshot(ValueOptions options) {
+    ValueNode follower = followerThatMissedOverwrites(options);
+    long oldBytes = follower.valueBytes();
 
     follower.receive(node.send(1_000));
+    assertThat(follower.valueBytes()).as("nothing is copied yet").isEqualTo(oldBytes);
     follower.disk.limit(follower.disk.used());
     follower.work();
     follower.pass();
@@ -268,7 +277,7 @@ class LargeValuesTest {
 
   @Test
   void readerOfADiscardedStateKeepsItsValues() {
-    ValueNode follower = followerThatMissedOverwrites();
+    ValueNode follower = followerThatMissedOverwrites(ValueNode.SMALL_HEAP);
     try (var _ = follower.values.files().pin()) {
       KeyValue old = follower.get("key 2");
 
@@ -279,10 +288,9 @@ class LargeValuesTest {
     }
   }
 
-  /// It discards its state before it loads a snapshot. `node` has a newer, smaller one.
-  private ValueNode followerThatMissedOverwrites() {
-    ValueNode follower =
-        ValueNode.fresh(FormatVersion.NEWEST, new ValueOptions(8, 1_000, 2_000, 0));
+  /// Afterwards `node` has a newer and smaller snapshot than the follower.
+  private ValueNode followerThatMissedOverwrites(ValueOptions options) {
+    ValueNode follower = ValueNode.fresh(FormatVersion.NEWEST, options);
     fill(follower, 80, 100);
     follower.snapshot();
     fill(node, 50, 100);
@@ -315,6 +323,20 @@ class LargeValuesTest {
     node.applier.apply(List.of());
 
     assertThat(node.get("key 2").value()).isEqualTo(Bytes.of("new"));
+  }
+
+  @Test
+  void readIntoABufferVerifiesTheValue() {
+    fill(node, 5, 100);
+    node.corrupt(ValueNode.value(102));
+    ByteBuffer target = ByteBuffer.allocateDirect(1_000);
+
+    node.get("key 1").largeValue().readInto(target);
+    assertThatThrownBy(() -> node.get("key 2").largeValue().readInto(target))
+        .isInstanceOf(UnreadableValueException.class);
+
+    assertThat(target.flip()).isEqualTo(ByteBuffer.wrap(ValueNode.value(101).shared()));
+    assertThat(node.values.corrupt().count()).isEqualTo(1);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.raftctl.node.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.node.values.ValueOptions;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.storage.StorageException;
@@ -75,7 +76,17 @@ class ValueCrashTest {
   @ParameterizedTest
   @ValueSource(strings = {"power loss", "kill", "error"})
   void everySnapshotKeepsItsValues(String fault) throws IOException {
-    ValueNode whole = start(0);
+    interruptEachOperation(fault, ValueNode.OPTIONS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"power loss", "kill", "error"})
+  void nodeThatDiscardsItsStateKeepsTheReceivedOne(String fault) throws IOException {
+    interruptEachOperation(fault, ValueNode.SNAPSHOT_TOO_LONG);
+  }
+
+  private void interruptEachOperation(String fault, ValueOptions options) throws IOException {
+    ValueNode whole = start(0, options);
     long first = whole.disk.operations();
     script(whole, true);
     long operations = whole.disk.operations() - first;
@@ -84,8 +95,8 @@ class ValueCrashTest {
 
     for (long operation = 1; operation <= operations; operation++) {
       for (int seed = 0; seed < SEEDS; seed++) {
-        SimulatedDisk disk = interrupted(fault, operation, seed);
-        ValueNode next = new ValueNode(disk, ValueNode.OPTIONS);
+        SimulatedDisk disk = interrupted(start(seed, options), fault, operation);
+        ValueNode next = new ValueNode(disk, options);
         String where = "%s at operation %d, seed %d".formatted(fault, operation, seed);
         assertThat(next.index()).as(where).isGreaterThanOrEqualTo(saved);
         assertThat(next.store.skippedDamaged()).as(where).isEmpty();
@@ -97,12 +108,11 @@ class ValueCrashTest {
     }
   }
 
-  private static ValueNode start(int seed) {
-    return new ValueNode(new SimulatedDisk("disk", new SplittableRandom(seed)), ValueNode.OPTIONS);
+  private static ValueNode start(int seed, ValueOptions options) {
+    return new ValueNode(new SimulatedDisk("disk", new SplittableRandom(seed)), options);
   }
 
-  private SimulatedDisk interrupted(String fault, long operation, int seed) {
-    ValueNode node = start(seed);
+  private SimulatedDisk interrupted(ValueNode node, String fault, long operation) {
     saved = 0;
     if (fault.equals("error")) {
       node.disk.failAfter(operation);

@@ -49,6 +49,12 @@ import java.util.concurrent.CompletableFuture;
 final class ValueNode {
   static final ValueOptions OPTIONS = new ValueOptions(8, 1_000, 2_000, Long.MAX_VALUE);
 
+  /// Two reasons to discard the state before a received snapshot is loaded.
+  static final ValueOptions SMALL_HEAP = new ValueOptions(8, 1_000, 2_000, 0);
+
+  static final ValueOptions SNAPSHOT_TOO_LONG =
+      new ValueOptions(8, 1_000, 2_000, Long.MAX_VALUE, 1);
+
   private static final NodeId SELF = new NodeId("1");
 
   final SimulatedDisk disk;
