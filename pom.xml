@@ -540,6 +540,10 @@
                 <include>io/raftctl/server/grpc/SubmitStreamTest.java</include>
                 <include>io/raftctl/transport/grpc/Peer*Test.java</include>
               </includes>
+              <excludes>
+                <!-- grpc-java takes no message in pieces. -->
+                <exclude>**/MessagePiecesTest.java</exclude>
+              </excludes>
               <groups>!end-to-end</groups>
               <excludedGroups>long</excludedGroups>
               <environmentVariables>
