@@ -22,6 +22,9 @@ final class SectorWindow {
 
   private int base;
 
+  /// Whether the buffer holds only zeros, as most of a new segment does.
+  private boolean isAllBlank;
+
   /// @param bytes the number of bytes to read at once, in whole sectors
   SectorWindow(int bytes) {
     this.window = ByteBuffer.allocateDirect(bytes);
@@ -40,7 +43,7 @@ final class SectorWindow {
       turnTo(source, at);
       int from = at - base;
       int part = Math.min(end - at, window.limit() - from);
-      if (window.slice(from, part).mismatch(ZEROS.slice(0, part)) >= 0) {
+      if (!isAllBlank && window.slice(from, part).mismatch(ZEROS.slice(0, part)) >= 0) {
         return false;
       }
       at += part;
@@ -80,6 +83,13 @@ final class SectorWindow {
     }
     shown = source.number();
     base = from;
+    isAllBlank = holdsOnlyZeros();
+  }
+
+  /// The first byte is zero, and each byte equals the next one.
+  private boolean holdsOnlyZeros() {
+    int pairs = window.limit() - 1;
+    return window.get(0) == 0 && window.slice(0, pairs).equals(window.slice(1, pairs));
   }
 
   private void readSectors(Segment source, int from) throws IOException {
