@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// The methods throw a [CorruptValueException] if a value is not intact, and a
 /// [SnapshotDamagedException] if the checkpoint is not.
 final class ExpandedCheckpoint {
+  /// The chunks of a checkpoint with large values are short, so many are read at once.
+  private static final int READ_AHEAD_BYTES = 64 << 10;
+
   private final Disk disk;
   private final String name;
   private final Checkpoint checkpoint;
@@ -33,6 +36,11 @@ final class ExpandedCheckpoint {
 
   /// The values that lie in the current chunk as a whole, one after another.
   private ByteBuffer wholeValues = ByteBuffer.allocate(0);
+
+  /// The bytes of the checkpoint that were read last.
+  private ByteBuffer buffered = ByteBuffer.allocate(0);
+
+  private long bufferedPosition;
 
   ExpandedCheckpoint(Disk disk, String name, Checkpoint checkpoint, ValueReader values) {
     this.disk = disk;
@@ -158,14 +166,27 @@ final class ExpandedCheckpoint {
 
   private ByteBuffer read(Checkpoint.Chunk chunk) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(SnapshotFormat.CHUNK_HEAD + chunk.length());
-    try (Disk.File file = disk.open(name)) {
-      file.read(bytes, chunk.filePosition());
-    }
+    read(bytes, chunk.filePosition());
     if (bytes.hasRemaining() || !SnapshotFormat.isChunkIntact(bytes, chunk.filePosition())) {
       throw new SnapshotDamagedException(
           disk + "/" + name, chunk.filePosition(), "the checksum of a chunk does not match");
     }
     return bytes.position(SnapshotFormat.CHUNK_HEAD);
+  }
+
+  /// Reads from the checkpoint until `target` is full or the file ends.
+  private void read(ByteBuffer target, long position) throws IOException {
+    int length = target.remaining();
+    if (position < bufferedPosition || position + length > bufferedPosition + buffered.limit()) {
+      ByteBuffer next = ByteBuffer.allocate(Math.max(length, READ_AHEAD_BYTES));
+      try (Disk.File file = disk.open(name)) {
+        file.read(next, position);
+      }
+      buffered = next.flip();
+      bufferedPosition = position;
+    }
+    int from = (int) (position - bufferedPosition);
+    target.put(buffered.slice(from, Math.min(length, buffered.limit() - from)));
   }
 
   /// The whole snapshot. Closing the stream closes the reader of the values.
