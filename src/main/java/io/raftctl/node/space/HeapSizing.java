@@ -107,7 +107,7 @@ public final class HeapSizing {
   private void adjust() {
     long before = collections;
     collections = young.getCollectionCount();
-    boolean isBusy = collections > before && causesCollections();
+    boolean isBusy = collections > before && (quiet < IDLE_INTERVALS || causesCollections());
     quiet = isBusy ? 0 : Math.min(quiet + 1, IDLE_INTERVALS + SHRINKING_INTERVALS);
     if (isBusy) {
       sizeForLoad();
@@ -145,7 +145,7 @@ public final class HeapSizing {
   private boolean causesCollections() {
     GcInfo last = young.getLastGcInfo();
     MemoryUsage eden = last == null ? null : last.getMemoryUsageBeforeGc().get("G1 Eden Space");
-    return quiet < IDLE_INTERVALS || (eden != null && eden.getUsed() > 8 << 20);
+    return eden != null && eden.getUsed() > 8 << 20;
   }
 
   /// The size of a heap that is marked when it has as much garbage as these data may have.
