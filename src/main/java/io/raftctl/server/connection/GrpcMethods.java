@@ -18,8 +18,9 @@ public final class GrpcMethods {
       Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
   /// Clients make a call of the first service for each read and write, and followers one of the
-  /// second for each batch.
-  private static final Set<String> FREQUENT = Set.of("etcdserverpb.KV", "raftctl.v1.Relay");
+  /// second for each batch. Tools poll the status of the third.
+  private static final Set<String> FREQUENT =
+      Set.of("etcdserverpb.KV", "raftctl.v1.Relay", "etcdserverpb.Maintenance");
 
   private static final Method UNKNOWN = new Method(false, true, null);
 
