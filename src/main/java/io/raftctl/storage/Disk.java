@@ -60,6 +60,12 @@ public interface Disk {
     /// succeed although the operating system has dropped the data of the first.
     void sync() throws IOException;
 
+    /// Like [#sync], but it may return before the sync has ended. The next call of either method
+    /// then waits for that sync, and reports its failure.
+    default void beginSync() throws IOException {
+      sync();
+    }
+
     @Override
     void close() throws IOException;
   }

@@ -1,5 +1,6 @@
 package io.raftctl.storage;
 
+import io.raftctl.system.BackgroundSync;
 import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -409,7 +410,12 @@ public final class FileDisk implements Disk, AutoCloseable {
     };
   }
 
-  private record OpenFile(Path path, FileChannel channel) implements File {
+  private record OpenFile(Path path, FileChannel channel, BackgroundSync background)
+      implements File {
+    OpenFile(Path path, FileChannel channel) {
+      this(path, channel, new BackgroundSync(channel));
+    }
+
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -454,7 +460,17 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public void sync() throws IOException {
       try {
+        background.await();
         channel.force(false);
+      } catch (IOException e) {
+        throw named(path, e);
+      }
+    }
+
+    @Override
+    public void beginSync() throws IOException {
+      try {
+        background.begin();
       } catch (IOException e) {
         throw named(path, e);
       }

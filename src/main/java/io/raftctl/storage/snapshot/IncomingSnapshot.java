@@ -27,7 +27,9 @@ final class IncomingSnapshot {
   private final Snapshot snapshot;
   private final Disk.File file;
   private long stored;
-  private long syncedUpTo;
+
+  /// The value of `stored` when the last sync began.
+  private long storedAtSync;
 
   /// The bytes before this position may exist only in memory, and later syncs would ignore them: a
   /// sync of them has failed, or may have failed in the previous process.
@@ -38,6 +40,11 @@ final class IncomingSnapshot {
   private long term;
 
   private @Nullable IncomingReader reader;
+
+  @FunctionalInterface
+  private interface Sync {
+    void run() throws IOException;
+  }
 
   private IncomingSnapshot(String name, Snapshot snapshot, Disk.File file, long stored) {
     this.name = name;
@@ -105,8 +112,8 @@ final class IncomingSnapshot {
       int known = (int) (stored - position);
       file.write(data.slice(data.position() + known, data.remaining() - known), stored);
       stored = end;
-      if (stored - syncedUpTo >= SYNC_BYTES) {
-        sync();
+      if (stored - storedAtSync >= SYNC_BYTES) {
+        sync(file::beginSync); // The next parts arrive while the disk writes.
       }
       if (reader != null) {
         reader.stored(stored);
@@ -137,16 +144,20 @@ final class IncomingSnapshot {
 
   /// Returns once all stored bytes survive a crash.
   void sync() throws IOException {
+    sync(file::sync);
+  }
+
+  private void sync(Sync sync) throws IOException {
     writeOnceMore();
     doubtfulUpTo = stored;
     try {
-      file.sync();
+      sync.run();
     } catch (IOException e) {
       cancelReader();
       throw e;
     }
     doubtfulUpTo = 0;
-    syncedUpTo = stored;
+    storedAtSync = stored;
   }
 
   /// Writes the same bytes again, so that the next sync includes them. If the memory no longer
