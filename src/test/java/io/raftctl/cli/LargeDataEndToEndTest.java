@@ -2,7 +2,13 @@ package io.raftctl.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.raftctl.proto.etcd.KVGrpc;
+import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
@@ -56,7 +62,10 @@ class LargeDataEndToEndTest {
   }
 
   private Process start(int id) throws Exception {
-    String peers = "1=%s,2=%s,3=%s".formatted(addresses.toArray());
+    return start(id, "1=%s,2=%s,3=%s".formatted(addresses.toArray()));
+  }
+
+  private Process start(int id, String peers) throws Exception {
     return shell.start(
         "" + id,
         shell
@@ -108,12 +117,7 @@ class LargeDataEndToEndTest {
         "all members have answered",
         () -> !http(3, "/v3/kv/range", "{\"key\":\"YQ==\"}").isEmpty());
     third.destroyForcibly().waitFor();
-    shell
-        .submit(
-            IntStream.range(0, KEYS)
-                .mapToObj(key -> "put k" + key + " " + value(key) + "\n")
-                .collect(Collectors.joining()))
-        .assertExit(0);
+    put(KEYS);
 
     third = start(3);
     Await.until("node 3 has caught up", () -> http(3, "/kv/k3999").equals(value(3999)));
@@ -123,7 +127,7 @@ class LargeDataEndToEndTest {
 
     assertThat(http(3, "/v3/maintenance/defragment", "{}")).isNotEmpty();
     third.destroyForcibly().waitFor();
-    corruptValueOfNode3();
+    corruptValue(3);
     assertThat(shell.run("log", "verify", "data-3").out()).contains("the checksum of a value");
     start(3);
     Await.until("node 3 has repaired it", () -> http(3, "/kv/k7").equals(value(7)));
@@ -135,6 +139,37 @@ class LargeDataEndToEndTest {
     assertThat(valueFiles(3)).isEmpty();
   }
 
+  @Test
+  void repeatedLongRangeReportsTheCorruptValue() throws Exception {
+    start(1, "1=" + addresses.getFirst());
+    put(20);
+    assertThat(http(1, "/v3/maintenance/defragment", "{}")).isNotEmpty();
+    corruptValue(1);
+    RangeRequest all =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setRangeEnd(ByteString.copyFromUtf8("l"))
+            .build();
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(addresses.getFirst()).usePlaintext().build();
+    try {
+      var store = KVGrpc.newBlockingStub(channel);
+      assertThatThrownBy(() -> store.range(all)).hasMessageStartingWith("UNAVAILABLE");
+      assertThatThrownBy(() -> store.range(all)).hasMessageContainingAll("UNAVAILABLE", "corrupt");
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private void put(int keys) throws Exception {
+    shell
+        .submit(
+            IntStream.range(0, keys)
+                .mapToObj(key -> "put k" + key + " " + value(key) + "\n")
+                .collect(Collectors.joining()))
+        .assertExit(0);
+  }
+
   private void assertLongReplyLeavesMemoryForOthers() throws IOException {
     URL all = URI.create("http://" + addresses.get(2) + "/kv/k?prefix").toURL();
     try (InputStream unfinished = all.openStream()) {
@@ -144,8 +179,8 @@ class LargeDataEndToEndTest {
     }
   }
 
-  private void corruptValueOfNode3() throws IOException {
-    for (Path file : valueFiles(3)) {
+  private void corruptValue(int id) throws IOException {
+    for (Path file : valueFiles(id)) {
       String content = Files.readString(file, UTF_8);
       Files.writeString(file, content.replaceFirst("<0007>", "<0OO7>"), UTF_8);
     }

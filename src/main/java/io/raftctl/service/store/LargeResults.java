@@ -48,12 +48,18 @@ final class LargeResults {
     long share = caller.memory().account().limit(Share.READS) / LOADED_SHARE_DIVISOR;
     // Some APIs send the value of a single key as a whole.
     boolean isOneKey = result instanceof Result.Range range && range.pairs().size() == 1;
-    int bytesMax = caller.api() == ClientApi.ETCD ? GRPC_LOADED_BYTES_MAX : LOADED_BYTES_MAX;
-    boolean loads = isOneKey || bytes <= Math.min(bytesMax, share);
+    boolean loads = isOneKey || bytes <= Math.min(loadedBytesMax(caller), share);
     return caller
         .memory()
         .awaitRead(listBytes + (loads ? bytes : 0))
         .thenApplyAsync(_ -> loads ? result.loaded() : result, atLength);
+  }
+
+  /// Only a reply that has not begun can tell the client that a value is corrupt.
+  private int loadedBytesMax(Caller caller) {
+    ValueStore values = node.values();
+    boolean isIntact = values == null || values.corrupt().count() == 0;
+    return caller.api() == ClientApi.ETCD && isIntact ? GRPC_LOADED_BYTES_MAX : LOADED_BYTES_MAX;
   }
 
   /// Keeps the values of the current state on the disk until the caller's request has ended, even
