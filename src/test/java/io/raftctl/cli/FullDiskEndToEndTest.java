@@ -9,7 +9,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.SmallDisk;
@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The file system has room for three segments of the log. A node creates two of them at its start,
 /// and the third one when the first is full.
 @EndToEnd
+@NeedsRoot
 class FullDiskEndToEndTest {
   private static final int MEGABYTES = 56;
 
@@ -62,7 +63,6 @@ class FullDiskEndToEndTest {
   }
 
   @Test
-  @LongRun
   void singleNodeRefusesOnlyWrites() throws Exception {
     String address = FreePorts.addresses(1).getFirst();
     shell = new NodeProcesses(folder, List.of(address));
@@ -99,7 +99,6 @@ class FullDiskEndToEndTest {
   }
 
   @Test
-  @LongRun
   void leaderHandsOverWithoutRefusingOrLosingAWrite() throws Exception {
     List<String> addresses = FreePorts.addresses(3);
     shell = new NodeProcesses(folder, addresses);
@@ -132,14 +131,12 @@ class FullDiskEndToEndTest {
   /// There is room for the snapshot, but not for more log. The log that the snapshot replaces frees
   /// enough space to continue.
   @Test
-  @LongRun
   void nodeInstallsASnapshotOnAFullDisk() throws Exception {
     catchUpOnAFullDisk("del", new ProcessRun(1, "(not found)\n".repeat(170), ""), 4);
   }
 
   /// Here the value files fill the disk first. They need room for the entries after the snapshot.
   @Test
-  @LongRun
   void nodeWithLargeValuesInstallsASnapshotOnAFullDisk() throws Exception {
     catchUpOnAFullDisk("put big", new ProcessRun(0, "OK\n".repeat(170), ""), 14);
   }
@@ -190,7 +187,6 @@ class FullDiskEndToEndTest {
   }
 
   @Test
-  @LongRun
   void etcdMemberWarnsThatItsQuotaDoesNotFit() throws Exception {
     try (EtcdMembers members = new EtcdMembers(folder, "http")) {
       members.data = "small/data";
@@ -200,7 +196,6 @@ class FullDiskEndToEndTest {
   }
 
   @Test
-  @LongRun
   void fullEtcdFollowerIsNotReadyAndRaisesTheAlarm() throws Exception {
     try (EtcdMembers members = new EtcdMembers(folder, "http")) {
       members.launch(2);

@@ -10,6 +10,7 @@ import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.ShellWords;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,8 +135,8 @@ class HelpExamplesEndToEndTest {
       case "test-raft" ->
           example.contains("--new")
               ? ""
-              : "echo 'import os; os.system(\"exec %s\")' >my_raft.py"
-                  .formatted(String.join(" ", SampleProgram.command(300)));
+              : "echo \"import os; os.system(\\\"exec %s\\\")\" >my_raft.py"
+                  .formatted(ShellWords.join(SampleProgram.command(300)));
       case "local-cluster" ->
           example.contains("--restore") ? "raftctl snapshot save backup.snap >saved" : "";
       case "node" ->

@@ -83,7 +83,7 @@ class LargeDataEndToEndTest {
   }
 
   private ProcessRun withSmallHeap(String arguments) throws Exception {
-    return shell.script("RAFTCTL_JAVA_OPTS=-Xmx48m $RAFTCTL " + arguments).run();
+    return shell.script("RAFTCTL_JAVA_OPTS=-Xmx48m \"$RAFTCTL\" " + arguments).run();
   }
 
   /// Empty if the node does not answer with 200.

@@ -114,7 +114,7 @@ class NodeEndToEndTest {
     startNode();
     String umlaut = "\"$(printf '\\303\\274')\"";
 
-    ProcessRun put = shell.script("$RAFTCTL put k " + umlaut).with("LC_ALL", locale).run();
+    ProcessRun put = shell.script("\"$RAFTCTL\" put k " + umlaut).with("LC_ALL", locale).run();
 
     assertThat(put).isEqualTo(new ProcessRun(0, "OK\n", ""));
     shell.assertOk("ü\n", "get", "k");
@@ -124,9 +124,9 @@ class NodeEndToEndTest {
   @LongRun
   void closedPipeIsNoError() throws Exception {
     startNode();
-    String pipe = "seq 500 | sed s/^/incr\\ n\\ / | $RAFTCTL submit - | head -1";
+    String pipe = "seq 500 | sed s/^/incr\\ n\\ / | \"$RAFTCTL\" submit - | head -1";
     assertThat(shell.script(pipe).run()).isEqualTo(new ProcessRun(0, "1\n", ""));
-    assertThat(shell.script("$RAFTCTL log | head -1; $RAFTCTL help | head -1").run().err())
+    assertThat(shell.script("\"$RAFTCTL\" log | head -1; \"$RAFTCTL\" help | head -1").run().err())
         .isEmpty();
   }
 
@@ -135,7 +135,7 @@ class NodeEndToEndTest {
   @LongRun
   void unsubmittedLinesAreAnErrorEvenIfTheOutputIsClosed() throws Exception {
     startNode();
-    String submit = "seq 1000000 | sed 's/.*/incr n/' | $RAFTCTL submit -";
+    String submit = "seq 1000000 | sed 's/.*/incr n/' | \"$RAFTCTL\" submit -";
 
     ProcessRun run = shell.script("{ " + submit + "; echo $? >code; } | head -1").run();
 
@@ -150,7 +150,7 @@ class NodeEndToEndTest {
 
   @Test
   void fullDiskUnderTheOutputIsAnError() throws Exception {
-    ProcessRun run = shell.script("$RAFTCTL help >/dev/full").run();
+    ProcessRun run = shell.script("\"$RAFTCTL\" help >/dev/full").run();
 
     run.assertExit(6);
     assertThat(run.err()).startsWith("raftctl: cannot write to standard output: ").hasLineCount(1);
@@ -159,7 +159,7 @@ class NodeEndToEndTest {
   @Test
   void fullDiskUnderTheRepliesIsOneError() throws Exception {
     startNode();
-    String submit = "seq 100000 | sed 's/.*/incr n/' | $RAFTCTL submit - >/dev/full";
+    String submit = "seq 100000 | sed 's/.*/incr n/' | \"$RAFTCTL\" submit - >/dev/full";
 
     ProcessRun run = shell.script(submit).run();
 

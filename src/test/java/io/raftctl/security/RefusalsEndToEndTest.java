@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
-import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.nio.file.Path;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nodes are members, but node 3 runs in one test only.
 @Timeout(300)
 @EndToEnd
+@NeedsRoot
 class RefusalsEndToEndTest {
   private static final String AUTHORITY = "certs/ca.crt";
 
@@ -74,7 +75,6 @@ class RefusalsEndToEndTest {
   }
 
   @Test
-  @LongRun
   void nodeIsRefusedUntilItsCertificateFits() throws Exception {
     String here = "node 3 at " + CertifiedMachines.address(3) + " ";
     String there = "node 1 at " + CertifiedMachines.address(1) + " ";
@@ -280,7 +280,6 @@ class RefusalsEndToEndTest {
   }
 
   @Test
-  @LongRun
   void otherClientsOfGrpcAreTreatedAlike() {
     AtomicReference<String> answers = new AtomicReference<>("");
     Await.until(

@@ -10,6 +10,7 @@ import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.storage.log.SegmentedLog;
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.SmallDisk;
 import java.io.IOException;
@@ -82,6 +83,7 @@ final class FileDiskTest {
   }
 
   @Test
+  @NeedsRoot
   void logStartsAndRecoversOnAFullFileSystem() throws Exception {
     Path mounted = Files.createDirectory(temporary.resolve("small"));
     String missing = SmallDisk.missing(mounted);

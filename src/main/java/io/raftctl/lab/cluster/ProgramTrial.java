@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.system.BackgroundProcess;
+import io.raftctl.system.StartFailure;
 import io.raftctl.system.UserProgram;
 import io.raftctl.system.Watchdog;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class ProgramTrial {
                 .inputReader(UTF_8)
                 .lines()
                 .filter(line -> !line.isBlank())
+                .map(line -> StartFailure.correctShellError(line, directory))
                 .reduce("exit code " + shell.exitValue(), (_, l) -> l);
         throw ClusterException.local(
             "the program '" + command + "' cannot be run: " + reason,

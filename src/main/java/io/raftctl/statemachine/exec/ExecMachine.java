@@ -3,8 +3,10 @@ package io.raftctl.statemachine.exec;
 import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.system.StartFailure;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +82,7 @@ public final class ExecMachine implements ExternalMachine {
       if (first != null) {
         first.close();
       }
-      String complaint = early.last();
+      String complaint = StartFailure.correctShellError(early.last(), Path.of(""));
       return "the program '%s' cannot run: %s%s"
           .formatted(
               settings.command(),

@@ -11,6 +11,7 @@ import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.SmallDisk;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -81,6 +82,7 @@ class CertCommandTest {
 
   /// A key without its certificate would block the next try.
   @Test
+  @NeedsRoot
   void fullDiskLeavesNoHalfOfAnAuthority() throws Exception {
     String missing = SmallDisk.missing(folder);
     assumeTrue(missing.isEmpty(), missing);

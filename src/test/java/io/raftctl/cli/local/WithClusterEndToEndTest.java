@@ -67,8 +67,8 @@ class WithClusterEndToEndTest {
                 "--",
                 "sh",
                 "-c",
-                "$RAFTCTL put k v; $RAFTCTL status | grep -c yes; cat; echo $ETCDCTL_ENDPOINTS;"
-                    + " [ $RAFTCTL_ENDPOINTS = $ETCDCTL_ENDPOINTS ] && exit 7")
+                "\"$RAFTCTL\" put k v; \"$RAFTCTL\" status | grep -c yes; cat; echo"
+                    + " $ETCDCTL_ENDPOINTS; [ $RAFTCTL_ENDPOINTS = $ETCDCTL_ENDPOINTS ] && exit 7")
             .with("RAFTCTL_TLS_CA", "/no/such/authority")
             .reading("input\n")
             .run();
@@ -87,9 +87,9 @@ class WithClusterEndToEndTest {
         auth user/add '{"name":"root","password":"secret"}'
         auth user/grant '{"user":"root","role":"root"}'
         auth enable '{}'
-        $RAFTCTL kill leader >/dev/null
-        $RAFTCTL put k v || echo $?
-        echo secret | $RAFTCTL put k v --user root --password-file -
+        "$RAFTCTL" kill leader >/dev/null
+        "$RAFTCTL" put k v || echo $?
+        echo secret | "$RAFTCTL" put k v --user root --password-file -
         """;
     ProcessRun run = order("--", "sh", "-ec", script).run();
 
@@ -138,7 +138,7 @@ class WithClusterEndToEndTest {
   @LongRun
   void signalEndsTheCommandAndThenTheCluster(String signal) throws Exception {
     String script =
-        "trap '$RAFTCTL put k v >late; exit 9' INT TERM; sleep 600 & echo $! >child; wait";
+        "trap '\"$RAFTCTL\" put k v >late; exit 9' INT TERM; sleep 600 & echo $! >child; wait";
     Process process =
         order("-n", "1", "--", "sh", "-c", script)
             .start(folder.resolve("out"), folder.resolve("err"));
@@ -158,7 +158,7 @@ class WithClusterEndToEndTest {
   @LongRun
   void clusterEndsAfterAllProcessesOfTheCommand() throws Exception {
     String program =
-        "exec 2>/dev/null; trap '$RAFTCTL put k v >late; exit' TERM; touch ready;"
+        "exec 2>/dev/null; trap '\"$RAFTCTL\" put k v >late; exit' TERM; touch ready;"
             + " while :; do sleep 0.1; done";
     Process process =
         order("-n", "1", "--", "sh", "-c", "sh -c \"$PROGRAM\"; true")
@@ -217,7 +217,7 @@ class WithClusterEndToEndTest {
                 "--",
                 "sh",
                 "-c",
-                "until $RAFTCTL get done 2>/dev/null; do sleep 1; done; $RAFTCTL pause all"
+                "until \"$RAFTCTL\" get done 2>/dev/null; do sleep 1; done; \"$RAFTCTL\" pause all"
                     + " >/dev/null")
             .run();
 
@@ -250,7 +250,8 @@ class WithClusterEndToEndTest {
   @Test
   @LongRun
   void nodesThatTheCommandHasStartedOrPausedEndWithAKilledSupervisor() throws Exception {
-    String script = "$RAFTCTL kill all && $RAFTCTL start all && $RAFTCTL pause 1 --for 1h && cat";
+    String script =
+        "\"$RAFTCTL\" kill all && \"$RAFTCTL\" start all && \"$RAFTCTL\" pause 1 --for 1h && cat";
     Process process =
         order("-n", "2", "--", "sh", "-c", script)
             .start(folder.resolve("out"), folder.resolve("err"));
@@ -271,7 +272,13 @@ class WithClusterEndToEndTest {
         Stream.of("a", "b", "c", "d")
             .map(
                 it ->
-                    order("-n", "1", "--", "sh", "-c", "$RAFTCTL put k " + it + "; $RAFTCTL get k")
+                    order(
+                            "-n",
+                            "1",
+                            "--",
+                            "sh",
+                            "-c",
+                            "\"$RAFTCTL\" put k " + it + "; \"$RAFTCTL\" get k")
                         .with("XDG_STATE_HOME", folder.resolve(it).toString())
                         .with("RAFTCTL_BASE_PORT", ""))
             .toList();

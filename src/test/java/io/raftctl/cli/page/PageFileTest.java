@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,7 @@ class PageFileTest {
   }
 
   @Test
+  @NeedsRoot
   void fullDiskLeavesTheEarlierPage() throws Exception {
     String missing = SmallDisk.missing(folder);
     assumeTrue(missing.isEmpty(), missing);

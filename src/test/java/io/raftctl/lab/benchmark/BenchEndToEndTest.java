@@ -13,6 +13,7 @@ import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -176,6 +177,7 @@ class BenchEndToEndTest {
   }
 
   @Test
+  @NeedsRoot
   void missingNetworkCardAddsNoWarning() throws Exception {
     String missing = Namespaces.missing();
     assumeTrue(missing.isEmpty(), missing);

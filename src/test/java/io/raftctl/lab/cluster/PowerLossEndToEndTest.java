@@ -17,7 +17,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.CuttableDisk;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
-import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NeedsRoot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// nodes at once.
 @Timeout(7200)
 @EndToEnd
+@NeedsRoot
 class PowerLossEndToEndTest {
   private static final String CUTS = System.getProperty("power.cuts");
   private static final String FEW_CUTS = Depth.IS_FULL ? "10,5" : "2,1";
@@ -125,7 +126,6 @@ class PowerLossEndToEndTest {
   }
 
   @Test
-  @LongRun
   void powerLossOfOneNodeLosesNoWrite() throws Exception {
     start();
     int cuts = cuts(0);
@@ -145,7 +145,6 @@ class PowerLossEndToEndTest {
   }
 
   @Test
-  @LongRun
   void powerLossOfAllNodesLosesNoWrite() throws Exception {
     start();
     int cuts = cuts(1);

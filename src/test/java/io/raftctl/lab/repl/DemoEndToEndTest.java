@@ -8,6 +8,7 @@ import io.raftctl.system.ProcessTable;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.ShellWords;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 class DemoEndToEndTest {
   private static final String SIZE = "stty cols 120 rows 40; ";
+  private static final String LAUNCHER = ShellWords.quote(Launcher.PATH);
   private static final String CLUSTER = " local-cluster -n 1";
   private static final String PROMPT_END = "> ";
 
@@ -50,7 +52,7 @@ class DemoEndToEndTest {
   @Test
   void sessionThroughTeeHasAPromptAndSurvivesAFailure() throws Exception {
     try (InteractiveProcess person =
-        InteractiveProcess.inShell(raftctl, SIZE + Launcher.PATH + CLUSTER + " | tee log")) {
+        InteractiveProcess.inShell(raftctl, SIZE + LAUNCHER + CLUSTER + " | tee log")) {
       enter(person, "get nothing", "no key");
       enter(person, "put k v", "OK");
       leave(person);
@@ -63,9 +65,9 @@ class DemoEndToEndTest {
     Path history = Files.createDirectories(folder.resolve("state/raftctl")).resolve("history");
     Files.write(history, new byte[] {(byte) 0xff, (byte) 0xfe, 0, '\\', '\n'});
     String java =
-        System.getProperty("java.home")
+        ShellWords.quote(System.getProperty("java.home"))
             + "/bin/java -XX:TieredStopAtLevel=1 -jar "
-            + System.getProperty("raftctl.jar");
+            + ShellWords.quote(System.getProperty("raftctl.jar"));
     try (InteractiveProcess person =
         InteractiveProcess.inShell(raftctl, "stty cols 0 rows 0; LC_ALL=C " + java + CLUSTER)) {
       enter(person, "raftctl put k café", "raftctl put k caf");
@@ -120,7 +122,7 @@ class DemoEndToEndTest {
   @Test
   void typedQuitIsNoErrorIfTheResultGoesToAFile() throws Exception {
     try (InteractiveProcess person =
-        InteractiveProcess.inShell(raftctl, SIZE + Launcher.PATH + " learn -o json >result")) {
+        InteractiveProcess.inShell(raftctl, SIZE + LAUNCHER + " learn -o json >result")) {
       person.type("quit\r");
       assertThat(person.awaitEnd()).isZero();
       assertThat(person.screen()).doesNotContain("unfinished");

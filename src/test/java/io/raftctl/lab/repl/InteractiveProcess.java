@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.DefaultSignals;
+import io.raftctl.testing.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -29,7 +30,7 @@ final class InteractiveProcess implements AutoCloseable {
       throws IOException {
     return inShell(
         raftctl,
-        "stty cols 120 rows 40; exec " + String.join(" ", RaftctlProcess.command(arguments)));
+        "stty cols 120 rows 40; exec " + ShellWords.join(RaftctlProcess.command(arguments)));
   }
 
   /// Runs a line of the shell on a terminal.

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
-import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
+import io.raftctl.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Real nodes and an operator run in separate network namespaces, and the packets between them are
 /// dropped.
 @EndToEnd
+@NeedsRoot
 class PacketBlockEndToEndTest {
   private static final String PEERS = "1=10.213.77.1:8080,2=10.213.77.2:8080,3=10.213.77.3:8080";
   private static final int OPERATOR = 5;
@@ -139,7 +140,6 @@ class PacketBlockEndToEndTest {
   }
 
   @Test
-  @LongRun
   void blockedLeaderIsReplacedAndReturns() throws Exception {
     for (int node = 1; node <= 3; node++) {
       start(node);
@@ -162,7 +162,6 @@ class PacketBlockEndToEndTest {
   }
 
   @Test
-  @LongRun
   void restartRemovesTheBlockOfAKilledNode() throws Exception {
     start(1);
     start(2);
@@ -185,7 +184,6 @@ class PacketBlockEndToEndTest {
 
   /// In containers, the name of a stopped node cannot be resolved.
   @Test
-  @LongRun
   void unresolvedPeerIsBlockedLater() throws Exception {
     String two = "10.213.77.1 node1\n10.213.77.2 node2\n";
     String three = two + "10.213.77.3 node3\n";
@@ -236,7 +234,6 @@ class PacketBlockEndToEndTest {
   /// The blocked node does not receive the new configuration. It learns about the new member from a
   /// connection attempt.
   @Test
-  @LongRun
   void memberAddedDuringABlockIsBlockedToo() throws Exception {
     for (int node = 1; node <= 3; node++) {
       start(node);
@@ -262,7 +259,6 @@ class PacketBlockEndToEndTest {
   }
 
   @Test
-  @LongRun
   void joinedNodeCanBlockAndBeBlocked() throws Exception {
     start(1, "--peers", peer(1));
     Await.until("there is a leader", () -> leader(1) > 0);

@@ -12,6 +12,7 @@ import io.raftctl.service.packets.PacketFilter.Peer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
+import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.Slow;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -60,6 +61,7 @@ class PacketFilterTest {
 
   /// Runs the real tools in network namespaces.
   @Nested
+  @NeedsRoot
   class OnTheWire {
     private Namespaces machines;
     private FilterCommand tool;

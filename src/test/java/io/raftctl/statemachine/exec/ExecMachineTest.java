@@ -8,6 +8,7 @@ import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.ShellWords;
 import io.raftctl.testing.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -313,7 +314,9 @@ class ExecMachineTest {
 
   @Test
   void documentedExampleWorks() throws IOException {
-    ExecMachine machine = machine("python3 " + COUNTERS, Protocol.JSONL);
+    ExecMachine machine =
+        machine("python3 " + ShellWords.quote(COUNTERS.toString()), Protocol.JSONL);
+    assertThat(machine.begin()).isNull(); // `apply` would restart a broken program forever.
     machine.termBegins(2);
     assertThat(machine.apply(5, bytes("add a 3"))).isEqualTo(Reply.ok("3"));
     assertThat(machine.apply(6, bytes("\n\"")).ok()).isFalse();
@@ -326,7 +329,7 @@ class ExecMachineTest {
     assertThat(machine.savable()).isTrue();
     ByteArrayOutputStream saved = new ByteArrayOutputStream();
     machine.state().write(saved);
-    ExecMachine other = machine("python3 " + COUNTERS, Protocol.JSONL);
+    ExecMachine other = machine("python3 " + ShellWords.quote(COUNTERS.toString()), Protocol.JSONL);
     StateMachine.State state = other.read(new ByteArrayInputStream(saved.toByteArray()));
     other.restore(state);
     assertThat(other.state()).isSameAs(state);

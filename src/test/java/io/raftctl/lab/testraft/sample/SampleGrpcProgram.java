@@ -64,8 +64,7 @@ public final class SampleGrpcProgram {
   /// The command that runs it, without its arguments.
   public static List<String> command() {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String tests =
-        SampleGrpcProgram.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+    String tests = SampleProgram.classPathEntry(SampleGrpcProgram.class);
     String path = System.getProperty("raftctl.jar") + ":" + tests;
     return List.of(
         java,

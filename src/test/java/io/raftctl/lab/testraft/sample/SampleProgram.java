@@ -8,6 +8,7 @@ import io.raftctl.api.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,7 +33,7 @@ public final class SampleProgram {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String path =
         Stream.of(SampleProgram.class, Json.class, JsonObject.class)
-            .map(it -> it.getProtectionDomain().getCodeSource().getLocation().getPath())
+            .map(SampleProgram::classPathEntry)
             .collect(Collectors.joining(":"));
     return Stream.concat(
             Stream.of(
@@ -46,6 +47,12 @@ public final class SampleProgram {
                 "" + timeoutMillis),
             Stream.of(choices).map(Enum::name))
         .toList();
+  }
+
+  /// The folder or jar that contains the class.
+  static String classPathEntry(Class<?> type) {
+    String url = type.getProtectionDomain().getCodeSource().getLocation().toString();
+    return Path.of(URI.create(url)).toString();
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {

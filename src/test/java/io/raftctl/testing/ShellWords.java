@@ -1,0 +1,17 @@
+package io.raftctl.testing;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Quotes words for `sh`, because the path of the project may contain spaces.
+public final class ShellWords {
+  private ShellWords() {}
+
+  public static String quote(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  public static String join(List<String> words) {
+    return words.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
+  }
+}
