@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(900)
 @EndToEnd
 class UpgradeEndToEndTest {
-  /// It moves from the heap of an old node into a value file.
+  /// Releases before 0.5.0 keep it in the heap, so the upgrade moves it into a value file.
   private static final String LARGE_VALUE = "value".repeat(200);
 
   private static final Duration WAIT = Duration.ofSeconds(60);
@@ -161,8 +161,13 @@ class UpgradeEndToEndTest {
     NodeProcess last = cluster.nodes().getLast();
     Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
 
-    Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
-    assertThat(Files.readString(last.log())).contains("upgrade this node");
+    if (release.hasNewestFormats()) {
+      assertThat(startsWithOldRelease(last)).as("the old release opens the log").isTrue();
+      Await.until("the old node catches up", () -> cluster.observe().converged(cluster.ids()));
+    } else {
+      Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
+      assertThat(Files.readString(last.log())).contains("upgrade this node");
+    }
   }
 
   /// Old nodes forward to a new leader, or new nodes to an old one. The second put travels in a
