@@ -6,7 +6,7 @@
 
   <groupId>io.raftctl</groupId>
   <artifactId>raftctl</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <name>raftctl</name>
   <description>A durable Raft cluster to run, script, break and see</description>
   <!-- docs/develop/building.md tells how to build, and why the build is as it is. -->

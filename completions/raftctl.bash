@@ -604,7 +604,7 @@ function _picocli_raftctl_node() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--faults' '--packets' '--insecure'"
+  local flag_opts="'-h' '--help' '--rejoin' '--faults' '--packets' '--insecure'"
   local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--log-level' '--log-format' '--ready-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values

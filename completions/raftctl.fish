@@ -91,6 +91,7 @@ complete -c raftctl -n '__raftctl_runs node' -l listen -x -d 'Address for client
 complete -c raftctl -n '__raftctl_runs node' -l http -x -d 'Address of the web UI and metrics (default: 127.0.0.1:9090).'
 complete -c raftctl -n '__raftctl_runs node' -l peers -x -d 'All nodes of a new cluster (default: only this node).'
 complete -c raftctl -n '__raftctl_runs node' -l join -x -d 'Members of a running cluster that the node is to join.'
+complete -c raftctl -n '__raftctl_runs node' -l rejoin -d 'Return under the same id after a lost or rolled-back disk.'
 complete -c raftctl -n '__raftctl_runs node' -l data-dir -x -a '(__fish_complete_directories)' -d 'Directory of the write-ahead log (default: raftctl-data/ID).'
 complete -c raftctl -n '__raftctl_runs node' -l cluster -x -d 'Name of the cluster (default: raftctl).'
 complete -c raftctl -n '__raftctl_runs node' -l election-timeout -x -d 'Start an election after this time without a leader (default: 300ms).'

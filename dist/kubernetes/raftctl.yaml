@@ -77,6 +77,8 @@ spec:
               value: raftctl-0.raftctl:8080,raftctl-1.raftctl:8080,raftctl-2.raftctl:8080
             # Not the root of the volume, because some file systems have a folder lost+found there.
             - {name: RAFTCTL_DATA_DIR, value: /data/node}
+            # A pod that has lost its volume returns under its name, and gets the data from the others.
+            - {name: RAFTCTL_REJOIN, value: "yes"}
           # A node answers only after it has loaded its data, which may take minutes. It has an hour.
           startupProbe:
             httpGet: {path: /livez, port: http}

@@ -205,7 +205,8 @@ final class NodeTraining {
         snapshotBytes,
         data.resolve("ready-" + index),
         tls,
-        EtcdSettings.DEFAULT);
+        EtcdSettings.DEFAULT,
+        false);
   }
 
   private static NodeId id(int index) {

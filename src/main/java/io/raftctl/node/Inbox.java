@@ -86,7 +86,7 @@ final class Inbox {
 
   /// Whether the input is one of a healthy cluster's steady work.
   private static boolean isRoutine(Input input) {
-    if (!(input instanceof Input.Received(Message message, _, _))) {
+    if (!(input instanceof Input.Received(Message message, _, _, _))) {
       return input instanceof Input.Propose
           || input instanceof Input.Read
           || input instanceof Input.Synced;

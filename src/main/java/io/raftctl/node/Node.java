@@ -10,6 +10,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.access.AccessTable;
@@ -236,6 +237,17 @@ public class Node {
       counters.inboxFull().increment();
     }
     return started != null && !isFull;
+  }
+
+  /// Null until the node has begun.
+  public @Nullable NodeIdentity identity() {
+    Parts started = parts;
+    return started == null ? null : started.loop.identity();
+  }
+
+  /// See [Input.FoundingBlocked]. The node must have begun.
+  public void blockFounding(boolean isBlocked) {
+    parts().put.accept(new Input.FoundingBlocked(isBlocked));
   }
 
   public NodeStatus status() {

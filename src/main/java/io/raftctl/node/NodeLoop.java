@@ -11,6 +11,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.SnapshotWork;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.storage.LogStore;
 import io.raftctl.transport.Transport;
 import java.util.ArrayDeque;
@@ -45,6 +46,8 @@ public final class NodeLoop {
   /// The entries that the last turn has written.
   private List<Entry> appended = List.of();
 
+  private volatile NodeIdentity identity;
+
   public NodeLoop(
       Raft raft,
       LogStore store,
@@ -55,6 +58,7 @@ public final class NodeLoop {
       Snapshots snapshots,
       MemoryGuard memory) {
     this.raft = raft;
+    this.identity = raft.identity();
     this.store = store;
     this.syncer = syncer;
     this.transport = transport;
@@ -91,6 +95,7 @@ public final class NodeLoop {
     long term = raft.term();
     Effects effects = raft.step(inputs);
     appended = effects.append();
+    identity = raft.identity(); // No message may leave with an older identity than its own.
     transport.send(effects.sendNow());
     SnapshotWork.Installation installed = effects.snapshots().install();
     if (installed != null) {
@@ -187,6 +192,11 @@ public final class NodeLoop {
   /// The entries that the last turn has appended to the log.
   public List<Entry> appended() {
     return appended;
+  }
+
+  /// Any thread may call this.
+  public NodeIdentity identity() {
+    return identity;
   }
 
   public Applier applier() {

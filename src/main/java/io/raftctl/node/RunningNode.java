@@ -213,6 +213,11 @@ public final class RunningNode implements AutoCloseable {
             });
   }
 
+  /// The core with the recovered log. Other threads own it after the start.
+  public Raft raft() {
+    return loop.raft();
+  }
+
   /// Starts the threads.
   public void start() {
     NodeStatus status = takeStatus();
@@ -221,9 +226,10 @@ public final class RunningNode implements AutoCloseable {
       listener.log().warn(file + " is damaged and was renamed");
     }
     listener.membersChanged(status.members());
-    listener.begins(incarnation);
+
     listener.starts(loop, parts.tick(), threads::wake);
     node.begin(parts, status);
+    listener.begins(incarnation);
     syncThread.start();
     threads.start();
     if (asyncApplier != null) {

@@ -2,6 +2,7 @@ package io.raftctl.node;
 
 import io.raftctl.api.NodeLog;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.repair.Damage;
 import io.raftctl.raft.role.NodeRole;
 import java.util.Objects;
@@ -31,6 +32,7 @@ final class StatusNotices {
   void notice(NodeStatus before, NodeStatus now) {
     if (!before.members().equals(now.members())) {
       listener.membersChanged(now.members());
+      noticeRejoins(before.members(), now.members());
     }
 
     noticeDamage(now.id(), before.damage(), now.damage());
@@ -75,6 +77,16 @@ final class StatusNotices {
             + ": "
             + now.role()
             + (leader == null || leader.equals(now.id()) ? "" : " of " + leader));
+  }
+
+  private void noticeRejoins(Configuration before, Configuration now) {
+    for (NodeId node : now.rejoins().keySet()) {
+      if (now.learners().contains(node) && now.rejoinsOf(node) > before.rejoinsOf(node)) {
+        log.accept("node " + node + " rejoins with a new data directory, as a learner");
+      } else if (before.joining().contains(node) && now.votes(node)) {
+        log.accept("node " + node + " has caught up, and is a voter again");
+      }
+    }
   }
 
   private void noticeRoom(boolean isFull, String full, String free) {

@@ -2,6 +2,7 @@ package io.raftctl.raft;
 
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.raft.progress.Progress;
@@ -92,6 +93,8 @@ final class Election {
       }
     } else if (state.rules.asksFirst(state.config.features())) {
       askForPreVotes();
+    } else if (isFoundingBlocked()) {
+      follow(state.term, null);
     } else {
       campaign(false);
     }
@@ -108,10 +111,10 @@ final class Election {
 
   /// Whether this node may campaign. All of this must hold:
   /// - No entry of its log is lost, since it could not send that entry to others (FAST'18).
-  /// - It remembers its promises.
+  /// - It remembers its promises, and its directory is not an old copy.
   /// - The disk has room for the entry that opens a term.
   /// - Its own log records this node's incarnation, or no incarnations yet.
-  /// - It is a voter in the committed configuration or a later one.
+  /// - It is a voter in the committed configuration or a later one, and not a learner that rejoins.
   ///
   /// A node that an uncommitted entry removes may be the only one that holds this entry. The others
   /// cannot win against its log, so it has to lead until the removal is committed (thesis §4.2.2).
@@ -119,6 +122,8 @@ final class Election {
   boolean mayLead() {
     return !state.log.isDamaged()
         && state.remembers()
+        && !state.isRolledBack
+        && !state.members().learners().contains(state.id())
         && state.trustsItself()
         && state.room.takes(opening())
         && state.configurations.votesSince(state.commitIndex, state.id());
@@ -142,7 +147,7 @@ final class Election {
   /// nothing: term and vote stay as they are.
   void onRequestPreVote(Message.RequestPreVote request) {
     boolean leaderless = state.noVoteTicksLeft == 0 && !(state.role instanceof Role.Leader);
-    boolean upToDate = state.rules.isUpToDate(request.last(), state.log.last());
+    boolean upToDate = isUpToDate(request);
     boolean granted = state.remembers() && leaderless && upToDate && request.term() >= state.term;
     state.out.sendNow(
         new Message.PreVoteReply(state.id(), request.from(), state.term, request.term(), granted));
@@ -157,7 +162,9 @@ final class Election {
 
   private void countPreVote(Role.PreCandidate role, NodeId voter) {
     role.granted.add(voter);
-    if (state.members().hasQuorum(role.granted::contains) && !awaitsVoters()) {
+    if (state.members().hasQuorum(role.granted::contains)
+        && !awaitsVoters()
+        && !isFoundingBlocked()) {
       campaign(false);
     }
   }
@@ -171,6 +178,38 @@ final class Election {
     return beginsCluster()
         && beginningRounds <= BEGINNING_ROUNDS
         && !state.seenIncarnations.keySet().containsAll(state.members().allVoters());
+  }
+
+  private boolean isFoundingBlocked() {
+    return state.isFoundingBlocked && beginsCluster() && !state.log.isDamaged();
+  }
+
+  /// Whether a candidate has all that this node has. If a peer has data, the candidate needs more.
+  private boolean isUpToDate(Message.FromCandidate request) {
+    EntryId last = state.log.last();
+    return state.rules.isUpToDate(request.last(), last)
+        && !(isFoundingBlocked() && request.last().equals(last));
+  }
+
+  /// Whether the sender has data that a cluster founded by this node would lack. This node then
+  /// keeps waiting for all voters, so that [Input.FoundingBlocked] arrives in time. A node of an
+  /// earlier release shows its data only by campaigning, so each of its requests restarts the wait.
+  boolean delaysFounding(Input.Received received) {
+    if (!beginsCluster()) {
+      return false;
+    }
+    NodeIdentity sender = received.sender();
+    if (sender != null) {
+      return sender.cluster().isFounded()
+          || (state.config.origin() == 0 && !sender.cluster().isEmpty());
+    }
+    boolean hasData =
+        received.message() instanceof Message.FromCandidate request
+            && request.last().compareTo(state.log.last()) > 0;
+    if (hasData) {
+      beginningRounds = 0;
+    }
+    return hasData;
   }
 
   /// Whether a term that this node opens would be the first one of its cluster. Then the log is
@@ -218,7 +257,7 @@ final class Election {
   /// @param incarnation the candidate's incarnation
   void onRequestVote(Message.RequestVote request, long incarnation) {
     boolean free = state.remembers() && (state.vote == null || state.vote.equals(request.from()));
-    boolean upToDate = state.rules.isUpToDate(request.last(), state.log.last());
+    boolean upToDate = isUpToDate(request);
     if (free && upToDate && state.role instanceof Role.Follower follower) {
       state.vote = request.from();
       follower.ticksLeft = state.electionTicks();
@@ -259,7 +298,9 @@ final class Election {
 
   private void count(Role.Candidate candidate, NodeId voter) {
     candidate.granted.add(voter);
-    if (state.members().hasQuorum(candidate.granted::contains) && hasRoomToLead()) {
+    if (state.members().hasQuorum(candidate.granted::contains)
+        && hasRoomToLead()
+        && !isFoundingBlocked()) {
       lead();
     }
   }
@@ -305,7 +346,7 @@ final class Election {
     Configuration now = state.members();
     boolean first = beginsCluster() && now.hasQuorum(state.seenIncarnations::containsKey);
     Configuration recorded =
-        (first ? now.recording(state.seenIncarnations) : now).withFormats(state.commonFormats(now));
+        state.withCommonFormats(first ? now.recording(state.seenIncarnations) : now);
     return recorded.equals(now)
         ? state.next(Entry.Kind.NO_OP, new byte[0])
         : state.next(Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(recorded));

@@ -3,6 +3,7 @@ package io.raftctl.raft;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,7 +36,13 @@ public sealed interface Input {
   /// @param incarnation the sender's incarnation ([NodeIncarnation])
   /// @param formats the newest version of the shared formats that the sender understands
   ///   ([io.raftctl.raft.members.FormatVersion])
-  record Received(Message message, long incarnation, int formats) implements Input {}
+  /// @param sender null if the sender runs a release before 0.6.0
+  record Received(Message message, long incarnation, int formats, @Nullable NodeIdentity sender)
+      implements Input {}
+
+  /// Whether a peer has data that a new cluster would lack, or is still loading its data. This node
+  /// founds no cluster meanwhile.
+  record FoundingBlocked(boolean isBlocked) implements Input {}
 
   /// A client's command for the log, if this node leads.
   ///

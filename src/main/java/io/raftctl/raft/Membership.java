@@ -3,6 +3,7 @@ package io.raftctl.raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.progress.Progress;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// A joining learner becomes a voter as soon as it has caught up. The configuration records that it
 /// is joining, so a later leader completes the promotion. The promotion waits for the answers to
 /// the next regular round of heartbeats. A joining learner that makes no progress for too long is
-/// removed again. Other learners stay.
+/// removed again, unless it is a member that rejoins. Other learners stay.
 ///
 /// A member whose disk was emptied has lost its promises: its votes and acceptances. It is
 /// recognized by its incarnation, which a leader records as soon as it has received a message from
@@ -206,19 +207,12 @@ final class Membership {
   }
 
   /// Whether to ignore a message: it comes from a removed node that does not know of its removal
-  /// yet and campaigns (§6), or from a node that has lost its disk since it was recorded.
+  /// yet and campaigns (§6).
   ///
-  /// Leaders are never ignored. A removed node may lead until its removal is committed; and if a
-  /// leader's incarnation is not the recorded one, its voters knew the new incarnation from an
-  /// entry that this node lacks. Nor is an unknown node ignored: entries that this node lacks may
-  /// make it a member.
-  boolean ignores(Input.Received received) {
-    Message message = received.message();
-    if (message instanceof Message.FromLeader) {
-      return false;
-    }
-    return state.members().hasOtherIncarnation(message.from(), received.incarnation())
-        || (message instanceof Message.FromCandidate candidate && isRemoved(candidate));
+  /// Leaders are never ignored, because a removed node may lead until its removal is committed. Nor
+  /// is an unknown node ignored: entries that this node lacks may make it a member.
+  boolean ignores(Message message) {
+    return message instanceof Message.FromCandidate candidate && isRemoved(candidate);
   }
 
   /// Whether the candidate was removed.
@@ -240,6 +234,11 @@ final class Membership {
     Integer formats = state.seenFormats.get(from);
     if ((formats == null || formats != received.formats()) && state.members().contains(from)) {
       state.seenFormats.put(from, received.formats());
+    }
+    // The first entry must record each node whose vote has counted.
+    boolean votes = received.message() instanceof Message.VoteReply reply && reply.granted();
+    if (!votes && election.delaysFounding(received)) {
+      return;
     }
     long incarnation = received.incarnation();
     Long known = state.seenIncarnations.get(from);
@@ -286,6 +285,8 @@ final class Membership {
 
   /// Continues a change, whichever leader has begun it. Called once a turn.
   void proceed(Role.Leader leader) {
+    NodeIdentity rejoining = leader.rejoining;
+    leader.rejoining = null; // The member asks again after each heartbeat.
     if (!latestCommitted(leader)) {
       return;
     }
@@ -301,9 +302,19 @@ final class Membership {
       giveUp(leader, Effects.Reason.CHANGE_UNDER_WAY);
     } else if (leader.changing != null) {
       beginIfAnswered(leader, leader.changing);
+    } else if (rejoining != null && canRejoin(leader, rejoining.id())) {
+      await(leader, null, now.rejoining(rejoining.id(), rejoining.incarnation()));
     } else {
       promoteOrRemoveJoining(leader, now);
     }
+  }
+
+  /// The others must be a majority of all voters. Otherwise the cluster would shrink with each lost
+  /// disk, and the old directory may still be needed.
+  private boolean canRejoin(Role.Leader leader, NodeId member) {
+    Configuration now = state.members();
+    return now.identity().isFounded()
+        && now.hasQuorum(node -> !node.equals(member) && isReachable(leader, node));
   }
 
   /// Records the incarnations of members that have sent one and have no record yet, and the formats
@@ -315,8 +326,7 @@ final class Membership {
     if (known && now.formats() == state.config.formats()) {
       return false; // The usual case, checked in every turn.
     }
-    Configuration recorded =
-        now.recording(state.seenIncarnations).withFormats(state.commonFormats(now));
+    Configuration recorded = state.withCommonFormats(now.recording(state.seenIncarnations));
     return !recorded.equals(now) && append(leader, recorded) != null;
   }
 
@@ -341,7 +351,7 @@ final class Membership {
         await(leader, null, MembershipChange.promotion(now, joiner).from(now));
         return;
       }
-      if (hasStalled(leader, joiner)) {
+      if (hasStalled(leader, joiner) && now.rejoinsOf(joiner) == 0) {
         append(leader, MembershipChange.learnerRemoval(now, joiner).from(now));
         return;
       }
@@ -367,10 +377,13 @@ final class Membership {
     if (!state.room.takes(entry)) {
       return null;
     }
+    Configuration before = state.members();
     EntryId id = state.append(leader, entry);
     leader.vouchedBeforeChange.clear();
     leader.peers.forEach((node, it) -> leader.vouchedBeforeChange.put(node, it.vouchedIndex()));
     leader.peers.keySet().retainAll(state.others());
+    // A new directory has none of the entries that the old one has accepted.
+    leader.peers.keySet().removeIf(node -> next.rejoinsOf(node) > before.rejoinsOf(node));
     boolean hasNewMember = !leader.peers.keySet().containsAll(state.others());
     if (hasNewMember && state.log.firstIndex() > 1 && !state.isPeerCatchingUp()) {
       state.out.refreshSnapshot();

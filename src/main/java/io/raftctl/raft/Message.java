@@ -191,8 +191,23 @@ public sealed interface Message {
   ///   this leader after the round began (thesis §6.4)
   /// @param commitIndex the leader's commit index, but not beyond the entries that the receiver is
   ///   known to share
-  record Heartbeat(NodeId from, NodeId to, long term, long round, long commitIndex)
-      implements FromLeader, Urgent {}
+  /// @param commitTerm the term of that entry; 0 if the leader's log no longer has it
+  /// @param incarnation the receiver's incarnation, which has accepted that entry.
+  ///   [NodeIncarnation#UNKNOWN] if it has no record; then `commitTerm` is 0
+  record Heartbeat(
+      NodeId from,
+      NodeId to,
+      long term,
+      long round,
+      long commitIndex,
+      long commitTerm,
+      long incarnation)
+      implements FromLeader, Urgent {
+    /// A heartbeat for a receiver without a record, or from a release before 0.6.0.
+    public Heartbeat(NodeId from, NodeId to, long term, long round, long commitIndex) {
+      this(from, to, term, round, commitIndex, 0, NodeIncarnation.UNKNOWN);
+    }
+  }
 
   /// The answer to [Heartbeat]. Old messages of a deposed leader are answered with round 0, so that
   /// this leader learns of the newer term.

@@ -3,6 +3,7 @@ package io.raftctl.raft;
 import io.raftctl.raft.log.EntrySource;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.progress.Progress;
 import io.raftctl.raft.progress.QueuedBytes;
 import io.raftctl.raft.repair.Damage;
@@ -33,6 +34,7 @@ public final class Raft {
   private final LeadershipTransfer transfers;
   private final Repair repair;
   private final Membership membership;
+  private final IdentityCheck identities;
   private HardState lastHardState;
 
   /// Starts a node as a follower, whether it has run before or not.
@@ -72,6 +74,7 @@ public final class Raft {
     replication = new Replication(state, election, snapshots, repair);
     reads = new Reads(state, election);
     membership = new Membership(state, election, reads);
+    identities = new IdentityCheck(state, election);
     lastHardState = hardState;
   }
 
@@ -97,6 +100,7 @@ public final class Raft {
         case Input.SnapshotsHeld held -> snapshots.held(held.snapshots());
         case Input.CompactLog _ -> snapshots.compactToNewest();
         case Input.ApplierWaits waits -> state.isApplierWaiting = waits.isWaiting();
+        case Input.FoundingBlocked blocked -> state.isFoundingBlocked = blocked.isBlocked();
         case Input.ChunkStored stored -> {
           snapshots.stored(stored);
           repair.stored(stored);
@@ -182,11 +186,11 @@ public final class Raft {
   /// exceptions are messages without a term, and those that are handled in any term.
   private void receive(Input.Received received) {
     Message message = received.message();
-    if (!message.to().equals(state.id())) {
+    if (!message.to().equals(state.id()) || !identities.admits(received)) {
       return;
     }
     repair.noteSender(message.from()); // Even a removed node may hold the lost entries.
-    if (membership.ignores(received)) {
+    if (membership.ignores(message)) {
       return;
     }
     membership.noteSender(received);
@@ -352,6 +356,11 @@ public final class Raft {
 
   public NodeId id() {
     return state.id();
+  }
+
+  /// The identity that must accompany this node's messages from now on.
+  public NodeIdentity identity() {
+    return identities.own();
   }
 
   public long term() {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param formats the newest version of the shared formats that this node understands
 ///   ([io.raftctl.raft.members.FormatVersion])
 /// @param restored null unless the data directory was made from the data of another cluster
+/// @param mayRejoin whether this directory may replace one that the member has lost
 public record RaftConfig(
     NodeId id,
     long incarnation,
@@ -28,12 +29,14 @@ public record RaftConfig(
     Features features,
     Limits limits,
     int formats,
-    @Nullable Restored restored) {
+    @Nullable Restored restored,
+    boolean mayRejoin) {
   /// The beginning of a cluster that continues with the data of another one.
   ///
   /// @param lastIndex the last entry of the other cluster
+  /// @param origin the fingerprint of its data; never 0
   /// @param entry the entry that this node writes if it leads before its log has one
-  public record Restored(long lastIndex, RestoreEntry entry) {
+  public record Restored(long lastIndex, long origin, RestoreEntry entry) {
     /// The index of that entry. The entry before it opens the first term, and records the members.
     long entryIndex() {
       return lastIndex + 2;
@@ -76,5 +79,10 @@ public record RaftConfig(
       throw new IllegalArgumentException(
           "the election timeout must be longer than the heartbeat interval");
     }
+  }
+
+  /// See [io.raftctl.raft.members.ClusterIdentity#origin].
+  long origin() {
+    return restored == null ? 0 : restored.origin;
   }
 }

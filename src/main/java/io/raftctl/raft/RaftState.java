@@ -2,6 +2,7 @@ package io.raftctl.raft;
 
 import io.raftctl.raft.log.EntrySource;
 import io.raftctl.raft.log.RaftLog;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.Configurations;
@@ -94,6 +95,13 @@ final class RaftState {
   /// See [Input.ApplierWaits].
   boolean isApplierWaiting;
 
+  /// See [Input.FoundingBlocked].
+  boolean isFoundingBlocked;
+
+  /// Whether the data directory has turned out to be an old copy. The node then takes part in
+  /// nothing.
+  boolean isRolledBack;
+
   RaftState(
       RaftConfig config,
       HardState hardState,
@@ -158,12 +166,27 @@ final class RaftState {
     return configurations.latest();
   }
 
-  /// The newest version of the shared formats that all members understand; never less than the
-  /// recorded one.
-  int commonFormats(Configuration now) {
+  /// The configuration with the newest formats that all members understand, and with an identity if
+  /// these formats have one.
+  Configuration withCommonFormats(Configuration now) {
+    Configuration next = now.withFormats(commonFormats(now));
+    if (next.formats() < FormatVersion.RELEASE_0_6
+        || next.identity().isFounded()
+        || next.incarnations().isEmpty()) {
+      return next;
+    }
+    return next.withIdentity(
+        members().incarnations().isEmpty()
+            ? ClusterIdentity.founded(config.origin(), next.voters(), next.incarnations())
+            : new ClusterIdentity(ClusterIdentity.Kind.UPGRADED, 0, next.incarnations()));
+  }
+
+  /// Never less than the recorded version. A member that has never run does not hold it back.
+  private int commonFormats(Configuration now) {
     int common = config.formats();
     for (NodeId member : now.members()) {
-      common = Math.min(common, seenFormats.getOrDefault(member, FormatVersion.FIRST));
+      int assumed = now.hasTrustedIncarnation(member) ? FormatVersion.FIRST : common;
+      common = Math.min(common, seenFormats.getOrDefault(member, assumed));
     }
     return Math.max(common, now.formats());
   }

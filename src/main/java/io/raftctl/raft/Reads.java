@@ -1,6 +1,7 @@
 package io.raftctl.raft;
 
 import io.raftctl.raft.Input.Consistency;
+import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.progress.Progress;
 import java.util.Map;
 import java.util.Objects;
@@ -123,15 +124,27 @@ final class Reads {
       // The peer cannot check the commit index itself, so it must not exceed the entries that both
       // logs share.
       long commit = Math.min(state.commitIndex, peer.getValue().matchIndex());
-      state.out.sendNow(
-          new Message.Heartbeat(state.id(), peer.getKey(), state.term, leader.round, commit));
+      state.out.sendNow(heartbeatTo(peer.getKey(), leader.round, commit));
     }
     answer(leader); // A cluster of one node needs no answers.
   }
 
+  private Message.Heartbeat heartbeatTo(NodeId peer, long round, long commit) {
+    Long incarnation = state.members().incarnations().get(peer);
+    if (incarnation == null) {
+      return new Message.Heartbeat(state.id(), peer, state.term, round, commit);
+    }
+    long commitTerm = commit < state.log.firstIndex() - 1 ? 0 : state.log.termAt(commit);
+    return new Message.Heartbeat(
+        state.id(), peer, state.term, round, commit, commitTerm, incarnation);
+  }
+
   void onHeartbeat(Message.Heartbeat heartbeat) {
     election.onLeaderMessage(heartbeat.from());
-    state.commitTo(Math.min(heartbeat.commitIndex(), state.log.lastIndex()));
+    // Without the term, an old copy of the directory could commit entries of a deposed leader.
+    if (heartbeat.commitTerm() > 0 || heartbeat.incarnation() == NodeIncarnation.UNKNOWN) {
+      state.commitTo(Math.min(heartbeat.commitIndex(), state.log.lastIndex()));
+    }
     if (state.remembers()) {
       state.out.sendNow(state.heartbeatReply(heartbeat.from(), heartbeat.round()));
     }

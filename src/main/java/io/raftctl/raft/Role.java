@@ -1,6 +1,7 @@
 package io.raftctl.raft;
 
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.progress.Progress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -138,6 +139,9 @@ sealed interface Role {
 
     /// The change of the members that waits for answers of the new voters, or null.
     @Nullable Changing changing;
+
+    /// The member that has asked in this turn to rejoin with a new data directory, or null.
+    @Nullable NodeIdentity rejoining;
 
     Leader(long firstIndex, Set<NodeId> votes) {
       this.firstIndex = firstIndex;

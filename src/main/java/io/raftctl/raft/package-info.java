@@ -24,7 +24,8 @@
 ///    and `Membership` (§6; thesis §4) with the package `members`. Then `SnapshotTransfer` (§7) and
 ///    `LeadershipTransfer` (thesis §3.10).
 /// 5. Failures of disks: `Repair` with the package `repair` (FAST'18) for lost entries,
-///    `ReportedTerms` for a lost term and vote, [io.raftctl.raft.DiskSpace] for a full disk.
+///    `ReportedTerms` for a lost term and vote, [io.raftctl.raft.DiskSpace] for a full disk,
+///    `IdentityCheck` for a lost, old or foreign data directory.
 /// 6. `Role` and the packages `log` and `progress`: the state behind all of these.
 ///
 /// The test `RaftPaperTest` states the rules of the paper as examples.

@@ -13,8 +13,8 @@ import io.raftctl.node.NodeRequest;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Input;
-import io.raftctl.raft.Message;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.grpc.PeerAdmin;
@@ -22,8 +22,6 @@ import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.live.EventClock;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.server.live.LocalEvents;
-import io.raftctl.server.members.KnownMembers;
-import io.raftctl.server.members.Registration;
 import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.LivePage;
 import io.raftctl.server.routes.Pages;
@@ -34,6 +32,8 @@ import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
+import io.raftctl.service.peers.KnownMembers;
+import io.raftctl.service.peers.Peering;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
@@ -52,6 +52,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -75,13 +76,12 @@ public final class NodeServer implements AutoCloseable {
   private final Pages pages;
   private final NodeLog log;
   private final IoThread io;
+  private final Peering peering;
   private final KnownMembers knownMembers;
   private final Node node;
   private final AccessCopy accessCopy;
   private final CompletableFuture<Void> led = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
-  private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
-  private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
 
   /// The actions that release resources; the last resource is released first.
   private final Deque<Runnable> taken = new ArrayDeque<>();
@@ -91,9 +91,6 @@ public final class NodeServer implements AutoCloseable {
 
   private final @Nullable KeyValueStore store;
   private Address listening;
-
-  /// The incarnation of the data directory, once the node has begun.
-  private volatile long incarnation;
 
   private Address http;
   private volatile MemberAttributes attributes = MemberAttributes.NONE;
@@ -121,7 +118,16 @@ public final class NodeServer implements AutoCloseable {
     this.io = new IoThread("io-" + settings.id());
     this.node = node;
     this.accessCopy = new AccessCopy(new AccessFile(settings.data()), node, log::warn);
-    this.knownMembers = new KnownMembers(settings, node);
+    long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    this.peering =
+        new Peering(
+            settings.ofPeers(),
+            node,
+            process,
+            FormatVersion.NEWEST,
+            new VirtualThreads(node, io),
+            log);
+    this.knownMembers = peering.known();
     taken.push(io::close);
   }
 
@@ -193,7 +199,8 @@ public final class NodeServer implements AutoCloseable {
             () -> attributes,
             ClientCredentials.of(settings.outgoing())
                 .withToken(() -> node.access().users().nodeToken()),
-            CommandSize.limit(settings.etcd().requestBytesMax()));
+            CommandSize.limit(settings.etcd().requestBytesMax()),
+            peering::conflicts);
 
     PeerAdmin admin = new PeerAdmin(served, io);
     taken.push(admin::close);
@@ -217,20 +224,19 @@ public final class NodeServer implements AutoCloseable {
 
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(
-                settings.clusterOfPeers(), settings.id(), knownMembers.own(), settings.outgoing()),
+            new GrpcTransport.Sender(peering::greeting, settings.outgoing()),
             io,
             faults,
             traffic,
             feed::sends,
             log::warn,
-            expulsion::complete);
+            peering);
     taken.push(transport::close);
-    var _ = transport.mismatch().found().thenAccept(mismatched::complete);
+
     knownMembers.connect(transport);
 
     taken.push(accessCopy::close);
-    starter.start(transport, listener(transport, feed), taken::push);
+    starter.start(transport, listener(feed), taken::push);
     noticeLeader();
     new SlowDiskLog(node.counters(), settings.data(), settings.electionTimeout(), log::warn)
         .start(io);
@@ -241,7 +247,7 @@ public final class NodeServer implements AutoCloseable {
     if (program != null) {
       taken.push(new ProgramHealthCheck(served, program, admin, log::warn).start());
     }
-    introduce(served, admin);
+    peering.start(admin, listening);
     taken.push(() -> finishRequests(connections));
     taken.push(this::handOver);
     operatorPort.start();
@@ -260,7 +266,8 @@ public final class NodeServer implements AutoCloseable {
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =
-        new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io, log);
+        new NodeServices(
+            served, settings.etcd(), scheme, admin, peering.admission()::introduced, io, log);
     if (settings.etcd().isOfEtcdCommand()) {
       layer.keepAttributesIn(settings.data(), log::warn);
     }
@@ -270,7 +277,7 @@ public final class NodeServer implements AutoCloseable {
     RouteTable routes =
         new RouteTable(served, settings.etcd(), layer, page, pages.login(), metrics);
     NodePorts ports = new NodePorts(settings, routes, io, connections, log, taken::push);
-    listening = ports.openForNodes(peers, knownMembers::refusedConnection);
+    listening = ports.openForNodes(peers, knownMembers::noteReached);
     knownMembers.listening(listening);
     attributes = settings.etcd().attributesAt(ports.openForClients());
     ports.openForMonitoring();
@@ -281,29 +288,13 @@ public final class NodeServer implements AutoCloseable {
 
   private PeerService peerService(LinkFaults faults, MessageCounts traffic) {
     return new PeerService(
-        settings.clusterOfPeers(),
-        settings.id(),
-        knownMembers,
+        peering::greeting,
+        peering.admission(),
         faults,
         traffic,
         new MessageDelay(settings.messageDelay(), io::schedule),
-        this::receive,
+        peering::receive,
         log::warn);
-  }
-
-  /// Reports this node's address to the members, or asks them to add this node.
-  private void introduce(ServedNode served, PeerAdmin admin) {
-    Registration introduction =
-        new Registration(
-            settings,
-            served,
-            knownMembers,
-            listening,
-            () -> incarnation,
-            admin,
-            log::warn,
-            expulsion::complete);
-    taken.push(introduction.start());
   }
 
   private void beginProgram() {
@@ -332,14 +323,7 @@ public final class NodeServer implements AutoCloseable {
     }
   }
 
-  private void receive(Input.Received received) {
-    if (received.message() instanceof Message.TermReply reply) {
-      knownMembers.addressesReported(reply.addresses());
-    }
-    var _ = node.offer(received);
-  }
-
-  private NodeListener listener(GrpcTransport transport, NodeFeed feed) {
+  private NodeListener listener(NodeFeed feed) {
     return new NodeListener() {
       @Override
       public void starts(NodeLoop loop, Duration tick, Runnable wake) {
@@ -360,8 +344,7 @@ public final class NodeServer implements AutoCloseable {
 
       @Override
       public void begins(long ofDirectory) {
-        incarnation = ofDirectory;
-        transport.setIncarnation(ofDirectory);
+        peering.begin(ofDirectory);
       }
 
       @Override
@@ -438,12 +421,12 @@ public final class NodeServer implements AutoCloseable {
 
   /// Completes if the cluster does not accept this node as a member. The process should end then.
   public CompletableFuture<Expulsion> expulsion() {
-    return expulsion;
+    return peering.expulsion();
   }
 
   /// Completes if the data of this node are not those of its peers' cluster. The node runs on.
   public CompletableFuture<Void> mismatched() {
-    return mismatched;
+    return peering.mismatched();
   }
 
   /// A stopping leader first hands the leadership to another node, which saves clients the wait for

@@ -162,7 +162,7 @@ public final class NodeServices implements AutoCloseable {
   ///
   /// @param peers takes the messages of other nodes; null on a port for clients only
   public List<ServerServiceDefinition> grpc(AccessControl access, @Nullable PeerService peers) {
-    GrpcApi api = new GrpcApi(access, requirement, reports);
+    GrpcApi api = new GrpcApi(admin.served().node(), access, requirement, reports);
     List<ServerServiceDefinition> all = new ArrayList<>();
     if (peers != null) {
       all.add(api.guard(peers.bindService(), true));

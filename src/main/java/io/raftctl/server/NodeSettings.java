@@ -8,6 +8,7 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.admin.ReservedIds;
+import io.raftctl.service.peers.PeerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// @param readyFile a file that is written once the node serves, or null
 /// @param tls the use of TLS; null for none
 /// @param etcd the settings for clients of etcd
+/// @param rejoins whether the node may return under its id after it has lost its data directory, or
+///   was rolled back
 public record NodeSettings(
     String cluster,
     NodeId id,
@@ -57,7 +60,8 @@ public record NodeSettings(
     long snapshotBytes,
     @Nullable Path readyFile,
     @Nullable NodeTls tls,
-    EtcdSettings etcd) {
+    EtcdSettings etcd,
+    boolean rejoins) {
   private static final int TICKS_IN_A_HEARTBEAT = 5;
 
   /// A follower must get a heartbeat, and a candidate its votes, before the next election begins.
@@ -82,10 +86,11 @@ public record NodeSettings(
     return members;
   }
 
-  /// The cluster's id in messages between nodes. Nodes with and without [#paper] refuse each other,
-  /// because the lease of a leader holds only if its followers ignore candidates meanwhile.
-  String clusterOfPeers() {
-    return paper ? cluster + " --paper" : cluster;
+  /// Nodes with and without [#paper] refuse each other, because the lease of a leader holds only if
+  /// its followers ignore candidates meanwhile.
+  PeerSettings ofPeers() {
+    return new PeerSettings(
+        paper ? cluster + " --paper" : cluster, id, members(), join, etcd.isOfEtcdCommand());
   }
 
   /// The unit of the core's time. It is fine enough to spread elections, and coarse enough to cost
@@ -106,7 +111,8 @@ public record NodeSettings(
         paper ? RaftConfig.Features.PAPER : RaftConfig.Features.DEFAULT,
         limits(Runtime.getRuntime().maxMemory()),
         FormatVersion.NEWEST,
-        restored);
+        restored,
+        rejoins);
   }
 
   /// The default limits, or smaller ones if the heap is small, so that most of it is left for data.

@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.NodeLog;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.RunningNode;
@@ -10,6 +11,7 @@ import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.service.fault.FaultyDisk;
 import io.raftctl.service.fault.MachineFaults;
+import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
@@ -61,12 +63,18 @@ final class StoredNode implements NodeServer.NodeStarter {
       requireNoOtherOwner();
       FileDisk directory = FileDisk.open(settings.data());
       taken.accept(directory::close);
+      setAsideIfOutdated(directory, listener.log());
       Disk disk = faults == null ? directory : new FaultyDisk(directory, faults.disk());
       LogOptions options = new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, background);
       SplittableRandom random = new SplittableRandom();
       LogStore store =
           DataDirectory.open(
               disk, settings.cluster(), settings.id(), NodeIncarnation.draw(random), options);
+      StateMachineFile kind =
+          new StateMachineFile(settings.data(), machine instanceof ExternalMachine);
+      if (store.last().index() > 0) {
+        kind.requireSame();
+      }
       SnapshotStore snapshots = SnapshotStore.open(disk, settings.cluster());
       RunningNode running =
           new RunningNode(
@@ -78,13 +86,34 @@ final class StoredNode implements NodeServer.NodeStarter {
               settings.tick(),
               random,
               listener);
-      running.start();
       taken.accept(running::close);
+      if (!settings
+          .etcd()
+          .isOfEtcdCommand()) { // As in etcd, its flags count only at the first start.
+        settings.ofPeers().requireFit(running.raft(), settings.data().toString());
+      }
+      kind.write(listener.log());
+      running.start();
     } catch (IOException e) {
       throw failed(StorageException.failed(e));
     } catch (StorageException e) {
       throw failed(e);
     }
+  }
+
+  private void setAsideIfOutdated(FileDisk directory, NodeLog log) throws IOException {
+    OutdatedDirectory outdated = new OutdatedDirectory(settings.data());
+    if (!outdated.isMarked()) {
+      return;
+    }
+    if (!settings.rejoins()) {
+      throw ClusterException.denied(
+          "%s is an old copy of the data directory of node %s"
+              .formatted(settings.data(), settings.id()),
+          OutdatedDirectory.ADVICE);
+    }
+    log.warn(
+        "keeps its old files in " + outdated.setAside(directory) + ", and rejoins without them");
   }
 
   private RaftConfig raft(DataDirectory.Identity identity) {
@@ -95,8 +124,11 @@ final class StoredNode implements NodeServer.NodeStarter {
     }
     long revision = changes.raisesRevision() ? revisionAt(Instant.now()) : 0;
     RestoreEntry entry = new RestoreEntry(revision, changes.dropsTokens());
+    DataDirectory.Origin origin = identity.origin();
+    // Earlier releases have stored no fingerprint.
+    long fingerprint = origin.fingerprint() == 0 ? origin.lastIndex() : origin.fingerprint();
     return settings.raft(
-        identity.incarnation(), new RaftConfig.Restored(identity.origin().lastIndex(), entry));
+        identity.incarnation(), new RaftConfig.Restored(origin.lastIndex(), fingerprint, entry));
   }
 
   /// The revision of a cluster that is restored at this time: the microseconds since 1970. No

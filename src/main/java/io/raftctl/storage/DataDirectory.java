@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 /// identity       a ControlBlock: int length and text of the cluster's id, the same of the node's
 ///                id, long incarnation; in version 3 also long last index of the restored data,
-///                byte raisesRevision, byte dropsTokens
+///                byte raisesRevision, byte dropsTokens, long fingerprint (0 before release 0.6.0)
 /// hard-state     see HardStateFile
 /// log-00000001   see log.RecordFormat; more follow
 /// log-start      see log.LogStart
@@ -41,6 +41,12 @@ public final class DataDirectory {
 
   /// The folder in the `--data-dir` of `raftctl etcd` that is the data directory, as in etcd.
   public static final String MEMBER = "member";
+
+  /// The file that marks a directory as an old copy.
+  public static final String OUTDATED = "outdated";
+
+  /// The beginning of the names of the folders that keep the files of a rolled-back node.
+  public static final String SET_ASIDE = "rolled-back-";
 
   static final String TEMPORARY = "identity.tmp";
 
@@ -70,9 +76,10 @@ public final class DataDirectory {
   /// The data of another cluster with which a directory began.
   ///
   /// @param lastIndex their last entry
-  public record Origin(long lastIndex, RestoreOptions options) {
+  /// @param fingerprint differs for other data; 0 if it is unknown
+  public record Origin(long lastIndex, RestoreOptions options, long fingerprint) {
     /// The directory began empty.
-    public static final Origin NONE = new Origin(0, RestoreOptions.NONE);
+    public static final Origin NONE = new Origin(0, RestoreOptions.NONE, 0);
   }
 
   private DataDirectory() {}
@@ -185,7 +192,10 @@ public final class DataDirectory {
     long incarnation = block.getLong();
     // Version 2 has zeros here.
     Origin origin =
-        new Origin(block.getLong(), new RestoreOptions(block.get() != 0, block.get() != 0));
+        new Origin(
+            block.getLong(),
+            new RestoreOptions(block.get() != 0, block.get() != 0),
+            block.getLong());
     return new Identity(cluster, node, incarnation, origin, block.getInt(0));
   }
 
@@ -336,6 +346,7 @@ public final class DataDirectory {
   /// @param identity the first bytes of the file `identity`; empty if there is none
   static boolean mayBeOurs(List<String> names, ByteBuffer identity) {
     return ControlBlock.hasMagic(identity, MAGIC)
+        || names.contains(OUTDATED)
         || (names.containsAll(List.of(IDENTITY, HardStateFile.NAME))
             && names.stream().anyMatch(SegmentName::is))
         || (!names.contains(IDENTITY) && (names.contains(TEMPORARY) || names.contains(UNFINISHED)));
@@ -357,7 +368,8 @@ public final class DataDirectory {
             .putLong(incarnation)
             .putLong(origin.lastIndex())
             .put((byte) (options.raisesRevision() ? 1 : 0))
-            .put((byte) (options.dropsTokens() ? 1 : 0)));
+            .put((byte) (options.dropsTokens() ? 1 : 0))
+            .putLong(origin.fingerprint()));
   }
 
   private static String text(ByteBuffer block) {

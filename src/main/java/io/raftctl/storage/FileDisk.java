@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A real directory. [#open(Path)] locks the file `LOCK` in it, which keeps other processes out
-/// until [#close()]. [#list()] shows neither this file nor those that file managers leave.
+/// until [#close()]. [#list()] shows neither this file, nor those that file managers leave, nor the
+/// folders of [DataDirectory#SET_ASIDE].
 ///
 /// Only the owner can read the files, and a directory that this class creates.
 ///
@@ -267,6 +268,7 @@ public final class FileDisk implements Disk, AutoCloseable {
       return paths
           .map(path -> path.getFileName().toString())
           .filter(name -> !name.equals(LOCK) && !LocalFiles.isClutter(name))
+          .filter(name -> !name.startsWith(DataDirectory.SET_ASIDE))
           .sorted()
           .toList();
     }

@@ -9,8 +9,8 @@ public final class StorageException extends RuntimeException {
   /// An older copy of the files may lack votes and entries that the node has acknowledged since. A
   /// single node has no other copy of its data.
   private static final String ADVICE =
-      "replace this node, unless it is the only one, by one with a new id and an empty data"
-          + " directory, because an older copy of its files is not safe; for a single node, see"
+      "if the other nodes have a leader, move this directory aside and start the node with"
+          + " --rejoin, because an older copy of its files is not safe; otherwise see"
           + " docs/operate/recovery.md";
 
   private static final String START = "start the node again";

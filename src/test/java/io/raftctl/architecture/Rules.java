@@ -237,6 +237,7 @@ final class Rules {
                 root + ".service",
                 root + ".service.store..",
                 root + ".service.budget",
+                root + ".service.peers",
                 root + ".client.logic",
                 root + ".client.store.logic",
                 root + ".client.stream.logic",

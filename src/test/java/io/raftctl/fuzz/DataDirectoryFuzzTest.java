@@ -218,7 +218,8 @@ class DataDirectoryFuzzTest {
         RaftConfig.Features.PAPER,
         RaftConfig.Limits.DEFAULT,
         FormatVersion.NEWEST,
-        null);
+        null,
+        false);
   }
 
   private static RandomGenerator random() {

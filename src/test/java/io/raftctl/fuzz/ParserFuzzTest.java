@@ -13,6 +13,7 @@ import io.raftctl.lab.linearizability.format.HistoryFormat;
 import io.raftctl.lab.linearizability.model.Models;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
@@ -85,7 +86,9 @@ class ParserFuzzTest {
               nodes("4"),
               new TreeMap<>(Map.of(new NodeId("1"), "127.0.0.1:8080")),
               new TreeMap<>(Map.of(new NodeId("2"), 77L)),
-              FormatVersion.NEWEST));
+              FormatVersion.NEWEST,
+              ClusterIdentity.NONE,
+              new TreeMap<>()));
 
   private static final byte[] ENVELOPE =
       CommandEnvelope.encode(

@@ -20,6 +20,7 @@ import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.kit.MemoryDisk;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.service.peers.PeeredNode;
 import io.raftctl.testing.LongRun;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -99,11 +100,12 @@ class PeerFuzzTest {
               List.of(),
               null,
               new SplittableRandom(random.nextLong()));
+      PeeredNode peered = new PeeredNode(CLUSTER, "1", List.of("2", "3"));
+      peered.peering.begin(1);
       service =
           new PeerService(
-              CLUSTER,
-              new NodeId("1"),
-              (_, _, _, _) -> null,
+              peered.peering::greeting,
+              peered.peering.admission(),
               new LinkFaults(new NodeId("1")),
               new MessageCounts(),
               MessageDelay.NONE,
@@ -131,7 +133,7 @@ class PeerFuzzTest {
     }
 
     private static Input.Received received(Message message) {
-      return new Input.Received(message, 0, FormatVersion.FIRST);
+      return new Input.Received(message, 0, FormatVersion.FIRST, null);
     }
 
     private void tick(int ticks) {

@@ -20,7 +20,7 @@ final class InboxTest {
   private final Inbox inbox = new Inbox(10_000, () -> {});
 
   private static Input received(Message message) {
-    return new Input.Received(message, 7, FormatVersion.NEWEST);
+    return new Input.Received(message, 7, FormatVersion.NEWEST, null);
   }
 
   private static Input entries(int bytes) {

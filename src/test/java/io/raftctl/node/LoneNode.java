@@ -72,7 +72,8 @@ final class LoneNode {
             RaftConfig.Features.DEFAULT,
             RaftConfig.Limits.DEFAULT,
             FormatVersion.NEWEST,
-            null);
+            null,
+            false);
     Raft raft = new Raft(config, log.hardState(), log, List.of(), null, random);
     machine = new SessionMachine(store, new SessionTable(SessionLimits.DEFAULT));
     NodeStorage.Recovered nothing = NodeStorage.Recovered.NOTHING;

@@ -4,6 +4,7 @@ import static io.raftctl.raft.kit.Shorthand.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.raft.kit.CoreCluster;
+import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
 import org.junit.jupiter.api.Test;
 
@@ -54,11 +55,23 @@ class RaftFormatsTest {
   }
 
   @Test
-  void versionDoesNotRiseBeforeAllMembersAreReached() {
+  void majorityFoundsAClusterWithTheNewestVersion() {
+    cluster.upgrade(1);
+    cluster.upgrade(2);
+    cluster.cut("1 2 | 3");
+    cluster.campaign(1);
+    assertThat(cluster.raft(1).membersAt(1).formats()).isEqualTo(FormatVersion.NEWEST);
+  }
+
+  @Test
+  void versionDoesNotRiseBeforeAllRecordedMembersAreReached() {
+    cluster.campaign(1);
+    settle(1);
     for (int node = 1; node <= 2; node++) {
       cluster.upgrade(node);
     }
     cluster.cut("1 2 | 3");
+    cluster.tick(2, Shorthand.ELECTION_TICKS);
     cluster.campaign(1);
     settle(1);
     assertThat(formats(1)).isEqualTo(FormatVersion.FIRST);

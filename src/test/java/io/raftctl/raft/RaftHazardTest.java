@@ -130,9 +130,15 @@ class RaftHazardTest {
       CoreNode node = CoreNode.of(1, 3, "");
       node.step(
           new Input.Received(
-              requestVote(2, 1, 1, EntryId.NONE), NodeIncarnation.UNKNOWN, FormatVersion.FIRST),
+              requestVote(2, 1, 1, EntryId.NONE),
+              NodeIncarnation.UNKNOWN,
+              FormatVersion.FIRST,
+              null),
           new Input.Received(
-              requestVote(3, 1, 2, EntryId.NONE), NodeIncarnation.UNKNOWN, FormatVersion.FIRST));
+              requestVote(3, 1, 2, EntryId.NONE),
+              NodeIncarnation.UNKNOWN,
+              FormatVersion.FIRST,
+              null));
       node.takeSent();
       node.crash();
       node.restart();
@@ -211,7 +217,8 @@ class RaftHazardTest {
       CoreCluster cluster = new CoreCluster(3);
       cluster.campaign(1);
       Input newerTerm =
-          new Input.Received(vote(2, 1, 2, false), NodeIncarnation.UNKNOWN, FormatVersion.FIRST);
+          new Input.Received(
+              vote(2, 1, 2, false), NodeIncarnation.UNKNOWN, FormatVersion.FIRST, null);
       Effects effects = cluster.node(1).step(newerTerm, new Input.Propose(7, new byte[] {'x'}));
       assertThat(effects.append()).isEmpty();
       assertThat(effects.refused())
@@ -260,9 +267,13 @@ class RaftHazardTest {
           new Input.Received(
               append(2, 1, 2, at(1, 1), "2:d 2:e", 0),
               NodeIncarnation.UNKNOWN,
-              FormatVersion.FIRST),
+              FormatVersion.FIRST,
+              null),
           new Input.Received(
-              append(3, 1, 3, at(2, 2), "3:f", 0), NodeIncarnation.UNKNOWN, FormatVersion.FIRST));
+              append(3, 1, 3, at(2, 2), "3:f", 0),
+              NodeIncarnation.UNKNOWN,
+              FormatVersion.FIRST,
+              null));
       assertThat(node.log()).isEqualTo("1 2:d 3:f");
       assertThat(node.raft().last()).isEqualTo(at(3, 3));
     }

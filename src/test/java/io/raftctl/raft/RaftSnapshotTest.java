@@ -204,7 +204,7 @@ class RaftSnapshotTest {
 
   private static Effects receive(Raft raft, Message message) {
     return raft.step(
-        List.of(new Input.Received(message, NodeIncarnation.UNKNOWN, FormatVersion.FIRST)));
+        List.of(new Input.Received(message, NodeIncarnation.UNKNOWN, FormatVersion.FIRST, null)));
   }
 
   private static Message.SnapshotStored stored(long position) {

@@ -17,6 +17,7 @@ import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.repair.Damage;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
@@ -91,6 +92,8 @@ public final class EchoNode extends Node implements AutoCloseable {
   private boolean holding;
 
   public volatile Configuration members;
+  public volatile @Nullable NodeIdentity identity;
+  public volatile boolean isFoundingBlocked;
 
   /// The committed members; null if all members are committed.
   public volatile @Nullable Configuration committedMembers;
@@ -295,5 +298,15 @@ public final class EchoNode extends Node implements AutoCloseable {
   public void close() {
     closed = true;
     thread.shutdown();
+  }
+
+  @Override
+  public @Nullable NodeIdentity identity() {
+    return identity;
+  }
+
+  @Override
+  public void blockFounding(boolean isBlocked) {
+    isFoundingBlocked = isBlocked;
   }
 }

@@ -6,6 +6,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
+import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.GrpcTransport;
@@ -28,14 +29,13 @@ class LargeMessageTest {
         IoThread io = new IoThread("peer");
         GrpcTransport peer =
             new GrpcTransport(
-                new GrpcTransport.Sender("test", TWO, NOWHERE, null),
+                new GrpcTransport.Sender(() -> Greetings.of(TWO, NOWHERE), null),
                 io,
                 new LinkFaults(TWO),
                 new MessageCounts(),
                 _ -> {},
                 _ -> {},
-                _ -> {})) {
-      peer.setIncarnation(7);
+                (_, _) -> {})) {
       peer.follow(Map.of(ONE, server.address()));
       Await.until(
           "it arrives",

@@ -53,6 +53,7 @@ public final class TestServer implements AutoCloseable {
               taken.accept(node::close);
               transport = connected;
               listener = hearing;
+              hearing.begins(7);
             },
             log::add);
     this.channel =
@@ -99,11 +100,6 @@ public final class TestServer implements AutoCloseable {
 
   public static TestServer single() {
     return new TestServer(settings("1", Map.of()));
-  }
-
-  /// Reports the incarnation of the data directory to the server.
-  public void begins(long incarnation) {
-    listener.begins(incarnation);
   }
 
   /// Sends a message of the node.

@@ -45,7 +45,8 @@ public final class TestSettings {
         snapshotBytes,
         readyFile,
         null,
-        EtcdSettings.DEFAULT);
+        EtcdSettings.DEFAULT,
+        false);
   }
 
   public static NodeSettings withTls(NodeSettings base, NodeTls tls) {
@@ -79,6 +80,7 @@ public final class TestSettings {
         base.snapshotBytes(),
         base.readyFile(),
         tls,
-        etcd);
+        etcd,
+        false);
   }
 }

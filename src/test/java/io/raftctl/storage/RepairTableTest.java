@@ -129,7 +129,9 @@ final class RepairTableTest {
       Node receiver = nodes.get(Integer.parseInt(message.to().value()) - 1);
       wire.addAll(
           receiver.step(
-              List.of(new Input.Received(message, NodeIncarnation.UNKNOWN, FormatVersion.FIRST))));
+              List.of(
+                  new Input.Received(
+                      message, NodeIncarnation.UNKNOWN, FormatVersion.FIRST, null))));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import java.util.List;
@@ -31,7 +32,9 @@ class MemberAddressesTest {
             new TreeSet<>(),
             new TreeMap<>(Map.of(ONE, NEW.toString())),
             new TreeMap<>(),
-            FormatVersion.FIRST);
+            FormatVersion.FIRST,
+            ClusterIdentity.NONE,
+            new TreeMap<>());
     Map<NodeId, Address> settings = Map.of(ONE, OLD, TWO, ALIAS, new NodeId("9"), OLD);
     assertThat(MemberAddresses.of(members, settings)).isEqualTo(Map.of(ONE, NEW, TWO, ALIAS));
     assertThat(MemberAddresses.of(Configuration.of(List.of(THREE)), settings)).isEmpty();

@@ -18,7 +18,7 @@ class RefusalKindTest {
           its cluster is 'a', not 'b'                              | OTHER_CLUSTER
           node 1 is not a member; add it with 'raftctl member add' | UNKNOWN_NODE
           node 1 was removed, and its id cannot be used again      | EXCLUDED
-          node 1 has lost its data directory, which contained      | EXCLUDED
+          node 1 has lost its data directory, which contained      | LOST_DISK
           node 2 was removed, and its id cannot be used again      | OTHER
           node 1 is not a member as far as the receiver knows      | OTHER
           """)

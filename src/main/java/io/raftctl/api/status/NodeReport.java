@@ -57,6 +57,7 @@ public record NodeReport(
   /// @param droppedByFault the number of messages that were dropped at a cut link
   /// @param name the name that clients of etcd see
   /// @param commandBytesMax the size of the largest command that the node accepts
+  /// @param conflicts the wrong data directories and other clusters that the node has met
   public record Details(
       String cluster,
       String address,
@@ -74,7 +75,8 @@ public record NodeReport(
       SortedMap<String, Long> roundTripMicros,
       String name,
       List<String> clientUrls,
-      int commandBytesMax) {
+      int commandBytesMax,
+      List<String> conflicts) {
     /// For a report without details, such as that of a simulated node.
     public static final Details NONE = of(new JsonObject());
 
@@ -103,7 +105,8 @@ public record NodeReport(
           roundTrips,
           json.getString("name", ""),
           Json.texts(json, "clientUrls"),
-          json.getInt("maxRequestBytes", CommandSize.DEFAULT_BYTES_MAX));
+          json.getInt("maxRequestBytes", CommandSize.DEFAULT_BYTES_MAX),
+          Json.texts(json, "conflicts"));
     }
   }
 
@@ -163,6 +166,7 @@ public record NodeReport(
     putIfAny("clientUrls", details.clientUrls, json);
     int bytesMax = details.commandBytesMax;
     putIf(bytesMax != CommandSize.DEFAULT_BYTES_MAX, "maxRequestBytes", bytesMax, json);
+    putIfAny("conflicts", details.conflicts, json);
     return json;
   }
 
@@ -210,6 +214,7 @@ public record NodeReport(
                       ? "it gets a snapshot in place of its lost one"
                       : "nodes " + String.join(", ", details.awaitedTerms) + " answer"));
     }
+    details.conflicts.forEach(conflict -> lines.add("node " + id + ": " + conflict));
     if (!blocked && !blockedLinks.isEmpty()) {
       lines.add("links of %s: cut on request: %s".formatted(id, String.join(", ", blockedLinks)));
     }

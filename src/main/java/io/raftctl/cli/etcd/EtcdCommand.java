@@ -81,6 +81,15 @@ public final class EtcdCommand extends Subcommand {
     if (!settings.id().value().equals(name)) {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
     }
+    return ForegroundNode.run(
+        () -> start(settings, name, log, report),
+        log,
+        "to use it again, run 'etcdctl member add', and start it with a new data directory");
+  }
+
+  private static ForegroundNode start(
+      NodeSettings settings, String name, NodeLog log, Report report) {
+    Console console = report.console();
     ForegroundNode node = ForegroundNode.start(settings, null, log, report);
     MemberDirectory.markAsUsed(settings.data(), log::warn);
     Quota quota = new Quota(settings.etcd().quotaBytes());
@@ -100,9 +109,7 @@ public final class EtcdCommand extends Subcommand {
     var _ = server.led().thenRunAsync(announce, Thread::startVirtualThread);
     var _ = server.expulsion().thenAccept(reason -> logRemoval(reason, log));
     var _ = server.mismatched().thenRun(() -> logMismatch(name, console));
-    return node.awaitFailure(
-        "to use it again, remove it if it is still listed, delete its data directory, and run"
-            + " 'etcdctl member add'");
+    return node;
   }
 
   private static ConsoleLog.Level level(String word) {
@@ -112,7 +119,7 @@ public final class EtcdCommand extends Subcommand {
 
   /// Start scripts delete the data directory after this line, so other refusals do not get it.
   private static void logRemoval(Expulsion reason, NodeLog log) {
-    if (reason.kind() == RefusalKind.EXCLUDED) {
+    if (reason.kind() == RefusalKind.EXCLUDED || reason.kind() == RefusalKind.LOST_DISK) {
       log.error("the member has been permanently removed from the cluster");
     }
   }

@@ -103,7 +103,8 @@ final class FlagSettings {
         SNAPSHOT_BYTES,
         null,
         tls,
-        etcd);
+        etcd,
+        flags.isOn("rejoin"));
   }
 
   /// The URLs on which the node listens for members. The first is the one that they connect to.

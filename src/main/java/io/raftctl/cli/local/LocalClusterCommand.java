@@ -167,6 +167,7 @@ public final class LocalClusterCommand extends Subcommand {
       return plan.in(ClusterDirectory.temporary(called));
     }
     program.choice(console.env(), plan.directory()).check();
+    program.requireFit(plan);
     return plan;
   }
 

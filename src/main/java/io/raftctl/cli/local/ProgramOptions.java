@@ -3,6 +3,7 @@ package io.raftctl.cli.local;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
+import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import java.util.List;
@@ -78,6 +79,17 @@ final class ProgramOptions {
     return given.command == null && given.protocol != null
         ? new Choice(directory.program(), given.protocol)
         : given;
+  }
+
+  /// Refuses a program for a cluster whose log has the commands of the built-in store.
+  void requireFit(ClusterPlan plan) {
+    ClusterDirectory directory = plan.directory();
+    if (exec.getValue() != null && directory.remembersProgram() && directory.program() == null) {
+      throw ClusterException.usage(
+          "the cluster in %s holds the data of the built-in store, not those of a program"
+              .formatted(directory.path()),
+          "start another with --name, or leave out --exec");
+    }
   }
 
   /// Makes the cluster use the chosen program, or else the built-in store. Without the options, a

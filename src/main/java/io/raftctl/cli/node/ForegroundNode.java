@@ -8,6 +8,7 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.api.Problem;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.page.LoginPage;
@@ -15,13 +16,18 @@ import io.raftctl.node.space.HeapSizing;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
+import io.raftctl.server.OutdatedDirectory;
 import io.raftctl.server.routes.Pages;
 import io.raftctl.service.Limits;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.system.ProcessExit;
+import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.RefusalKind;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +56,7 @@ public final class ForegroundNode {
   /// @throws ClusterException if the node cannot start
   public static ForegroundNode start(
       NodeSettings settings, @Nullable ExecSettings exec, NodeLog log, Report report) {
-    HeapSizing.start();
+
     NodeServer server = NodeServer.start(settings, exec, pages(settings), log);
 
     stopWithProcess(server);
@@ -82,21 +88,60 @@ public final class ForegroundNode {
         .and("data", settings.data().toAbsolutePath().normalize().toString());
   }
 
-  /// Waits until the node stops itself, and reports the reason.
+  /// Runs a node until it stops itself, and reports the reason. A node that rejoins after a
+  /// rollback is started again.
   ///
-  /// @param advice what to do if the cluster does not accept the node and gives no hint
-  public ExitCode awaitFailure(String advice) {
+  /// @param advice what to do if the node was removed or not added, and the cluster gives no hint
+  public static ExitCode run(Supplier<ForegroundNode> start, NodeLog log, String advice) {
+    HeapSizing.start();
+    while (true) {
+      ForegroundNode node = start.get();
+      node.awaitEnd();
+      if (!node.isOutdated() || !node.settings.rejoins()) {
+        return node.reportFailure(advice);
+      }
+      log.warn(node.server.expulsion().join().problem().message());
+    }
+  }
+
+  private boolean isOutdated() {
+    return server.expulsion().isDone() && server.expulsion().join().kind() == RefusalKind.OUTDATED;
+  }
+
+  private void awaitEnd() {
     CompletableFuture.anyOf(server.halted(), server.expulsion()).join();
+    if (isOutdated()) {
+      try {
+        new OutdatedDirectory(settings.data()).mark();
+      } catch (IOException e) {
+        throw new ClusterException(FileErrors.problem(e));
+      }
+    }
     // The reply to the removal of this node may still be under way, so a removed node ends later.
     server.halted().copy().completeOnTimeout("", LAST_REPLIES_MILLIS, TimeUnit.MILLISECONDS).join();
     server.close();
+  }
+
+  private ExitCode reportFailure(String advice) {
     if (server.expulsion().isDone()) {
-      return report.fail(refusal(settings.id(), server.expulsion().join().problem(), advice));
+      Expulsion reason = server.expulsion().join();
+      return report.fail(refusal(settings.id(), reason.problem(), advice(reason.kind(), advice)));
     }
     String reason = server.halted().join();
     return report.failed(
         "node " + settings.id() + " stopped itself: " + reason,
         "find the cause before you start it again");
+  }
+
+  private static String advice(RefusalKind kind, String otherwise) {
+    return switch (kind) {
+      case LOST_DISK ->
+          "check --data-dir and that its volume is mounted; if the data are gone, add --rejoin";
+      case OUTDATED -> OutdatedDirectory.ADVICE;
+      case DUPLICATE ->
+          "correct --id; to copy a cluster, use 'raftctl snapshot restore' or 'raftctl recover'";
+      default -> otherwise;
+    };
   }
 
   static Problem refusal(NodeId id, Problem reason, String advice) {

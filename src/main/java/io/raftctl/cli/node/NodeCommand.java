@@ -49,19 +49,33 @@ public final class NodeCommand extends Subcommand {
   @Override
   public ExitCode run(Report report) {
     Console console = report.console();
-    String id = options.id(console.env());
+
     NodeLog log = options.log(console);
     NodeTls tls = options.tls(console.env(), console.directory(), log::warn);
     NodeSettings settings = options.settings(console.env(), console.directory(), tls);
     ExecSettings exec = options.exec(console.env());
     boolean insecure = options.insecure(console.env());
+    return ForegroundNode.run(
+        () -> start(settings, exec, insecure, log, report),
+        log,
+        "start it with a new --id, another --data-dir and --join; or correct --cluster");
+  }
+
+  private ForegroundNode start(
+      NodeSettings settings,
+      @Nullable ExecSettings exec,
+      boolean insecure,
+      NodeLog log,
+      Report report) {
+    Console console = report.console();
+    NodeTls tls = settings.tls();
     ForegroundNode node = ForegroundNode.start(settings, exec, log, report);
     NodeServer server = node.server();
     String warning = warning(tls, List.of(server.listening(), server.http()));
     if (!warning.isEmpty() && !insecure) {
       log.warn(warning);
     }
-    String other = otherHolder(tls, id, server.address());
+    String other = otherHolder(tls, settings.id().value(), server.address());
     if (!other.isEmpty()) {
       log.warn(other);
     }
@@ -70,10 +84,7 @@ public final class NodeCommand extends Subcommand {
     }
     report.print(server.readyLine(), node.json());
     console.out().flush();
-    return node.awaitFailure(
-        "run 'raftctl member remove %s' if it is still a member, and start it on an empty directory"
-                .formatted(settings.id())
-            + " with a new --id and --join; or correct --cluster");
+    return node;
   }
 
   /// Warns of ports that other hosts reach without TLS; empty if there are none.

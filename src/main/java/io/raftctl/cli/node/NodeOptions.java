@@ -55,6 +55,8 @@ final class NodeOptions {
   private final OptionSpec join =
       syntax.option(
           "--join", "HOST:PORT,...", "Members of a running cluster that the node is to join.");
+  private final OptionSpec rejoin =
+      syntax.flag("--rejoin", "Return under the same id after a lost or rolled-back disk.");
   private final OptionSpec data =
       syntax.dataDirectory(
           "--data-dir", "Directory of the write-ahead log (default: raftctl-data/ID).");
@@ -230,7 +232,8 @@ final class NodeOptions {
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
         tls,
-        EtcdSettings.ofNode(value(history, env, "", NodeOptions::parseHistory)));
+        EtcdSettings.ofNode(value(history, env, "", NodeOptions::parseHistory)),
+        Options.isSet(rejoin) || value("RAFTCTL_REJOIN", env, "no", NodeOptions::parseYes));
   }
 
   /// Refuses a --peers or --join without a node, because the node would then start a new cluster of

@@ -116,7 +116,7 @@ public final class SimulateCommand extends Subcommand {
       full-disk         disks that are full for a while
       bit-rot           data that is corrupt after a power failure
       disk              the three faults above
-      lost-disk         a node that returns with an empty disk
+      lost-disk         empty and rolled-back disks, and nodes of other clusters
       all               all of these, and more
       none              no fault
 

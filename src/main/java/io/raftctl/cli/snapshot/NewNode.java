@@ -9,6 +9,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.server.AccessFile;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
+import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.service.admin.ReservedIds;
 import io.raftctl.statemachine.access.AccessTable;
@@ -63,7 +64,11 @@ public record NewNode(Path directory, String cluster, NodeId id, RestoreOptions 
         new SessionMachine.State(
             content.keys(), new SessionTable(SessionLimits.DEFAULT), content.access(LAST.index()));
     try (FileDisk disk = FileDisk.open(directory)) {
-      return restoreOn(disk).from(LAST, new AppliedState(LAST, new byte[0], state)::write);
+      return restoreOn(disk)
+          .from(
+              LAST,
+              RestoredDirectory.fingerprint(content),
+              new AppliedState(LAST, new byte[0], state)::write);
     }
   }
 

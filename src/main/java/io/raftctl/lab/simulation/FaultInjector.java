@@ -5,13 +5,16 @@ import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.fault.LinkCut;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
+import io.raftctl.lab.simulation.world.DirectoryMistakes;
 import io.raftctl.lab.simulation.world.MachineFailure;
+import io.raftctl.lab.simulation.world.NeighbourCluster;
 import io.raftctl.lab.simulation.world.SimulatedNetwork;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Carries out the actions of a script or of a [FaultSchedule].
@@ -43,6 +46,13 @@ final class FaultInjector {
       case Action.Change(NodeId asked, _, _) -> world.node(asked).leads();
       case Action.Join(NodeId id) -> membership.joins(world.node(id));
       case Action.LoseDisk(NodeId id) -> world.mayLoseDisk(world.node(id));
+      case Action.CopyDisk(NodeId id) ->
+          world.node(id).running() && world.mayLoseDisk(world.node(id));
+      case Action.RollBack(NodeId id) -> world.node(id).directory().mayRollBack();
+      case Action.Rejoin(NodeId id) ->
+          world.node(id).directory().isExcluded()
+              && world.safety().members().identity().isFounded();
+      case Action.Neighbour(NodeId id, _) -> NeighbourCluster.fits(world, id);
       case Action.Jump _, Action.Cut _, Action.Move _ -> true;
       case Action.Disk _, Action.Memory _, Action.Ask _ -> true;
     };
@@ -67,11 +77,23 @@ final class FaultInjector {
           membership.change(world.node(asked), voters, learners);
       case Action.Join(NodeId id) -> membership.announce(world.node(id));
       case Action.Move(NodeId id) -> membership.move(world.node(id));
-      case Action.LoseDisk(NodeId id) -> world.node(id).loseDisk();
+      case Action.LoseDisk(NodeId id) -> restartWith(id, DirectoryMistakes::empty);
+      case Action.CopyDisk(NodeId id) -> world.node(id).directory().copy();
+      case Action.RollBack(NodeId id) -> restartWith(id, DirectoryMistakes::rollBack);
+      case Action.Rejoin(NodeId id) -> restartWith(id, DirectoryMistakes::allowRejoin);
+      case Action.Neighbour(NodeId id, boolean isClone) ->
+          new NeighbourCluster(world, id, isClone).start();
       case Action.Disk(NodeId id, DiskFault fault) -> world.node(id).disk().inject(fault);
       case Action.Memory(NodeId id, int percent) -> useMemory(world.node(id), percent);
       case Action.Ask ask -> workload.send(ask, () -> {});
     }
+  }
+
+  private void restartWith(NodeId id, Consumer<DirectoryMistakes> change) {
+    SimulatedNode node = world.node(id);
+    node.stop();
+    change.accept(node.directory());
+    node.start();
   }
 
   private void useMemory(SimulatedNode node, int percent) {

@@ -57,6 +57,9 @@ final class FaultSchedule {
     if (!load.named() && FigureEightSchedule.fits(config)) {
       new FigureEightSchedule(world, RandomSources.of(world.seed(), "figure 8")).start();
     }
+    if (config.has(FaultConfig.LOST_DISKS)) {
+      new MistakeSchedule(world, load, RandomSources.of(world.seed(), "mistakes")).start();
+    }
     if (load.faultMicrosMean() > 0) {
       planNext();
     }

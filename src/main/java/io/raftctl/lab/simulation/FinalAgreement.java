@@ -22,9 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Checks the state that a cluster must reach after the last fault.
 ///
 /// A write must be accepted. Then all members must have the same log, fully applied, under one
-/// leader, with their current addresses in it. A node that lost its disk is excluded, because no
-/// quorum may rely on it. A node that was joining must be a voter, or removed because it could not
-/// catch up.
+/// leader, with their current addresses in it. A node that lost its disk is excluded, unless it may
+/// rejoin. A node that was joining must be a voter, or removed because it could not catch up.
 final class FinalAgreement {
   /// The time in which a cluster must agree after the last fault; it is longer if elections are
   /// slow.
@@ -89,7 +88,9 @@ final class FinalAgreement {
     long term = leader.term();
     List<NodeId> answered = new ArrayList<>();
     List<NodeId> members =
-        leader.members().members().stream().filter(it -> !world.node(it).lostDisk()).toList();
+        leader.members().members().stream()
+            .filter(it -> !world.node(it).directory().isExcluded())
+            .toList();
     for (NodeId member : members) {
       world
           .node(member)
@@ -184,7 +185,7 @@ final class FinalAgreement {
     }
     for (NodeId member : leader.members().members()) {
       SimulatedNode node = world.node(member);
-      if (node.lostDisk()) {
+      if (node.directory().isExcluded()) {
         continue;
       }
       Raft raft = node.raft();

@@ -25,10 +25,9 @@
 /// and the trace, and `observers` records a run for reports and pages.
 ///
 /// The loop, the core, the storage format, recovery, pending requests, the state machine, the
-/// choice of peers' addresses, the service layer and the decisions of the store's clients are
-/// production code. Threads, the APIs with their wire formats, and the real file system are not
-/// simulated; the end-to-end tests cover them. `MembershipRequests` sends the same requests as a
-/// server whose node joins or has moved.
+/// admission of peers, the service layer and the decisions of the store's clients are production
+/// code. Threads, the APIs with their wire formats, and the real file system are not simulated; the
+/// end-to-end tests cover them.
 ///
 /// The package imports `service` and everything below it, `node.events`, `linearizability`, and the
 /// logic of `client`. It never reads a clock, starts a thread, or iterates in hash order, so the

@@ -28,6 +28,8 @@ import java.util.function.ToLongFunction;
 ///   ([NodeIncarnation]). If there are any, nothing relies on a member with another incarnation or
 ///   without one
 /// @param formats the version of the formats that the cluster may write ([FormatVersion])
+/// @param identity [ClusterIdentity#NONE] until the formats allow one; then it never changes
+/// @param rejoins how often each node has replaced its data directory, without those that never did
 public record Configuration(
     SortedSet<NodeId> voters,
     SortedSet<NodeId> outgoing,
@@ -36,7 +38,9 @@ public record Configuration(
     SortedSet<NodeId> joining,
     SortedMap<NodeId, String> addresses,
     SortedMap<NodeId, Long> incarnations,
-    int formats) {
+    int formats,
+    ClusterIdentity identity,
+    SortedMap<NodeId, Long> rejoins) {
   /// The configuration of a node that waits to join a cluster. It has no voters, so no decision is
   /// possible.
   public static final Configuration EMPTY = of(new TreeSet<>());
@@ -50,6 +54,7 @@ public record Configuration(
     joining = copy(joining);
     addresses = Collections.unmodifiableSortedMap(new TreeMap<>(addresses));
     incarnations = Collections.unmodifiableSortedMap(new TreeMap<>(incarnations));
+    rejoins = Collections.unmodifiableSortedMap(new TreeMap<>(rejoins));
     TreeSet<NodeId> members = new TreeSet<>(voters);
     members.addAll(outgoing);
     if (learners.stream().anyMatch(members::contains)) {
@@ -69,6 +74,11 @@ public record Configuration(
       throw new IllegalArgumentException(
           "an incarnation belongs to no member: " + incarnations.keySet());
     }
+    members.addAll(removed);
+    if (!members.containsAll(identity.founders().keySet())
+        || !members.containsAll(rejoins.keySet())) {
+      throw new IllegalArgumentException("a founder or a rejoined node has never been a member");
+    }
   }
 
   /// A configuration with voters only, of a cluster that writes the first formats.
@@ -81,7 +91,9 @@ public record Configuration(
         new TreeSet<>(),
         new TreeMap<>(),
         new TreeMap<>(),
-        FormatVersion.FIRST);
+        FormatVersion.FIRST,
+        ClusterIdentity.NONE,
+        new TreeMap<>());
   }
 
   private static SortedSet<NodeId> copy(SortedSet<NodeId> nodes) {
@@ -142,7 +154,7 @@ public record Configuration(
     return incarnations.containsKey(node) && !isRecorded(node, incarnation);
   }
 
-  private boolean isRecorded(NodeId node, long incarnation) {
+  public boolean isRecorded(NodeId node, long incarnation) {
     Long recorded = incarnations.get(node);
     return recorded != null && recorded == incarnation;
   }
@@ -164,13 +176,67 @@ public record Configuration(
     known.keySet().retainAll(members());
     known.putAll(incarnations);
     return new Configuration(
-        voters, outgoing, learners, removed, joining, addresses, known, formats);
+        voters, outgoing, learners, removed, joining, addresses, known, formats, identity, rejoins);
   }
 
   /// The same configuration, in which the cluster may write formats of this version.
   public Configuration withFormats(int version) {
     return new Configuration(
-        voters, outgoing, learners, removed, joining, addresses, incarnations, version);
+        voters,
+        outgoing,
+        learners,
+        removed,
+        joining,
+        addresses,
+        incarnations,
+        version,
+        identity,
+        rejoins);
+  }
+
+  public Configuration withIdentity(ClusterIdentity permanent) {
+    return new Configuration(
+        voters,
+        outgoing,
+        learners,
+        removed,
+        joining,
+        addresses,
+        incarnations,
+        formats,
+        permanent,
+        rejoins);
+  }
+
+  public long rejoinsOf(NodeId node) {
+    return rejoins.getOrDefault(node, 0L);
+  }
+
+  /// The configuration in which a member has a new data directory. A voter becomes a joining
+  /// learner.
+  public Configuration rejoining(NodeId member, long incarnation) {
+    TreeSet<NodeId> nextVoters = new TreeSet<>(voters);
+    TreeSet<NodeId> nextLearners = new TreeSet<>(learners);
+    TreeSet<NodeId> nextJoining = new TreeSet<>(joining);
+    if (nextVoters.remove(member)) {
+      nextLearners.add(member);
+      nextJoining.add(member);
+    }
+    TreeMap<NodeId, Long> records = new TreeMap<>(incarnations);
+    records.put(member, incarnation);
+    TreeMap<NodeId, Long> counts = new TreeMap<>(rejoins);
+    counts.merge(member, 1L, Long::sum);
+    return new Configuration(
+        nextVoters,
+        outgoing,
+        nextLearners,
+        removed,
+        nextJoining,
+        addresses,
+        records,
+        formats,
+        identity,
+        counts);
   }
 
   /// Whether the nodes for which `agrees` holds are a majority. Without voters there is none.
@@ -227,7 +293,9 @@ public record Configuration(
         joining,
         without(addresses, former),
         without(incarnations, former),
-        formats);
+        formats,
+        identity,
+        rejoins);
   }
 
   /// The values of all members except `excluded`.

@@ -16,23 +16,28 @@ import java.util.TreeSet;
 ///
 /// ```
 /// configuration  byte version; then voters, outgoing, learners, removed, joining, a list each;
-///                addresses; from version 3 on incarnations; in version 4 also int formats
+///                addresses; from version 3 on incarnations; from version 4 on int formats;
+///                in version 5 also identity and rejoins
 /// list           int count, then ids
 /// addresses      int count, then for each member: id, short length, address in UTF-8
 /// incarnations   int count, then for each member: id, long incarnation
+/// identity       byte kind, long origin, founders in the form of incarnations
+/// rejoins        int count, then for each node: id, long number
 /// id             byte length, ASCII
 /// ```
 ///
-/// Each configuration is written in the oldest version that has a place for its content. Version 4
-/// is written only if all members understand it ([FormatVersion]).
+/// Each configuration is written in the oldest version that has a place for its content. Versions 4
+/// and 5 are written only if all members understand them ([FormatVersion]).
 public final class ConfigurationFormat {
 
   private static final byte WITHOUT_INCARNATIONS = 2;
   private static final byte WITHOUT_FORMATS = 3;
-  private static final byte VERSION = 4;
+  private static final byte WITHOUT_IDENTITY = 4;
+  private static final byte VERSION = 5;
 
-  /// The version, the sizes of the five lists and two maps, and the version of the formats.
-  private static final int FIXED_BYTES = 1 + 7 * 4 + 4;
+  /// The version, the sizes of the five lists and four maps, the version of the formats, and the
+  /// kind and origin of the identity.
+  private static final int FIXED_BYTES = 1 + 9 * 4 + 4 + 1 + 8;
 
   /// The most bytes that a `char` takes in UTF-8.
   private static final int UTF_8_BYTES_MAX = 3;
@@ -53,11 +58,16 @@ public final class ConfigurationFormat {
       put(member.getKey(), buffer).putShort((short) address.length).put(address);
     }
     if (version >= WITHOUT_FORMATS) {
-      buffer.putInt(configuration.incarnations().size());
-      configuration.incarnations().forEach((node, number) -> put(node, buffer).putLong(number));
+      putNumbers(configuration.incarnations(), buffer);
+    }
+    if (version >= WITHOUT_IDENTITY) {
+      buffer.putInt(configuration.formats());
     }
     if (version == VERSION) {
-      buffer.putInt(configuration.formats());
+      ClusterIdentity identity = configuration.identity();
+      buffer.put((byte) identity.kind().code()).putLong(identity.origin());
+      putNumbers(identity.founders(), buffer);
+      putNumbers(configuration.rejoins(), buffer);
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
   }
@@ -77,11 +87,12 @@ public final class ConfigurationFormat {
     return bytesMax(change.voters()) + bytesMax(change.learners()) + bytesMax(change.addresses());
   }
 
-  /// Each node is in two lists at most, and has an address and an incarnation.
+  /// Each node is in two lists at most, and has an address, an incarnation and a number of rejoins.
+  /// It may be a founder, and each founder is a member or a removed node.
   private static int bytesMax(Collection<NodeId> nodes) {
     int bytes = 0;
     for (NodeId node : nodes) {
-      bytes += 4 * size(node) + 2 + 8;
+      bytes += 6 * size(node) + 2 + 3 * 8;
     }
     return bytes;
   }
@@ -96,14 +107,22 @@ public final class ConfigurationFormat {
 
   /// The oldest version that has a place for everything in the configuration.
   private static byte version(Configuration configuration) {
-    if (configuration.formats() > FormatVersion.FIRST) {
+    if (configuration.identity().isFounded()) {
       return VERSION;
+    }
+    if (configuration.formats() > FormatVersion.FIRST) {
+      return WITHOUT_IDENTITY;
     }
     return configuration.incarnations().isEmpty() ? WITHOUT_INCARNATIONS : WITHOUT_FORMATS;
   }
 
   private static int size(NodeId node) {
     return 1 + node.value().length();
+  }
+
+  private static void putNumbers(SortedMap<NodeId, Long> numbers, ByteBuffer buffer) {
+    buffer.putInt(numbers.size());
+    numbers.forEach((node, number) -> put(node, buffer).putLong(number));
   }
 
   private static void put(Collection<NodeId> nodes, ByteBuffer buffer) {
@@ -137,8 +156,10 @@ public final class ConfigurationFormat {
               removed,
               nodes(buffer),
               addresses(buffer),
-              version == WITHOUT_INCARNATIONS ? new TreeMap<>() : incarnations(buffer),
-              version == VERSION ? buffer.getInt() : FormatVersion.FIRST);
+              version == WITHOUT_INCARNATIONS ? new TreeMap<>() : numbers(buffer),
+              version >= WITHOUT_IDENTITY ? buffer.getInt() : FormatVersion.FIRST,
+              version == VERSION ? identity(buffer) : ClusterIdentity.NONE,
+              version == VERSION ? numbers(buffer) : new TreeMap<>());
       if (configuration.formats() > FormatVersion.NEWEST) {
         throw newer();
       }
@@ -201,14 +222,19 @@ public final class ConfigurationFormat {
     return addresses;
   }
 
-  private static SortedMap<NodeId, Long> incarnations(ByteBuffer buffer) {
-    SortedMap<NodeId, Long> incarnations = new TreeMap<>();
+  private static ClusterIdentity identity(ByteBuffer buffer) {
+    return new ClusterIdentity(
+        ClusterIdentity.Kind.of(buffer.get()), buffer.getLong(), numbers(buffer));
+  }
+
+  private static SortedMap<NodeId, Long> numbers(ByteBuffer buffer) {
+    SortedMap<NodeId, Long> numbers = new TreeMap<>();
     for (int left = count(buffer); left > 0; left--) {
-      if (incarnations.put(node(buffer), buffer.getLong()) != null) {
-        throw new IllegalArgumentException("a configuration has two incarnations of a node");
+      if (numbers.put(node(buffer), buffer.getLong()) != null) {
+        throw new IllegalArgumentException("a configuration names a node twice");
       }
     }
-    return incarnations;
+    return numbers;
   }
 
   private static int count(ByteBuffer buffer) {

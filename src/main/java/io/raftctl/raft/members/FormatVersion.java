@@ -33,8 +33,12 @@ public final class FormatVersion {
   /// their node, but an older release could not open its data directory.
   public static final int RELEASE_0_5 = 6;
 
+  /// The formats that release 0.6.0 adds: configurations with a [ClusterIdentity], in which a
+  /// member can get a new incarnation.
+  public static final int RELEASE_0_6 = 7;
+
   /// The newest version that this release understands.
-  public static final int NEWEST = RELEASE_0_5;
+  public static final int NEWEST = RELEASE_0_6;
 
   private FormatVersion() {}
 }

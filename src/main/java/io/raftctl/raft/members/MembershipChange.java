@@ -116,7 +116,9 @@ public record MembershipChange(
             joining,
             Configuration.without(allAddresses, removed),
             Configuration.without(before.incarnations(), removed),
-            before.formats());
+            before.formats(),
+            before.identity(),
+            before.rejoins());
     return single(before, voters) ? joint.afterJoint() : joint;
   }
 }

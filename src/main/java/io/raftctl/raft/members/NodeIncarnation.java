@@ -31,14 +31,25 @@ import java.util.random.RandomGenerator;
 /// - **A node that lost its data and gets the log again** does not lead: its own log names another
 ///   incarnation for it.
 /// - **Snapshots** contain the records with the configuration. A restored or recovered cluster
-///   takes none over, and each directory that is made for it has an incarnation of its own.
+///   takes none over, and each directory that is made for it has an incarnation of its own. **A
+///   member can rejoin** with an empty directory, if its operator allows it. One entry records the
+///   new incarnation and turns the member into a joining learner ([Configuration#rejoining]). That
+///   is the removal of one voter, which the others commit without it (thesis §4.1). From then on,
+///   no candidate can win with a vote of the old directory. The promotion adds one voter in the
+///   usual way, once that entry is committed and the node has caught up.
+///
+/// **An old copy** of a directory has the recorded incarnation. Its node recognizes it by a
+/// heartbeat, which names a committed entry that this incarnation has accepted. No node ever loses
+/// such an entry, so a late heartbeat cannot accuse an intact directory.
 ///
 /// This protection has limits:
+/// - An old copy goes unnoticed **if the leader has changed** since the node accepted the lost
+///   entries. It counts as a member that is behind.
 /// - A member that loses its data **before it was recorded** counts as a new one.
 /// - **A node without any entry cannot tell a new cluster from an old one**, and neither can a node
 ///   that has only recovered entries. Let two of three nodes run without the third from the
-///   beginning on, then empty one and stop the other: the empty node and the third one begin the
-///   cluster again. So all nodes of a new cluster have to be started, once.
+///   beginning on, then empty one and stop the other: the empty node and the third one found
+///   another cluster. It has another [ClusterIdentity], so the stopped node keeps its data.
 /// - A member that no leader has heard from yet counts for nothing. For example, two of three nodes
 ///   begin a cluster, and one of them is lost before a leader has recorded the third node. Then the
 ///   third node cannot replace the lost one.

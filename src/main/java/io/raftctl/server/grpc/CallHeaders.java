@@ -2,16 +2,22 @@ package io.raftctl.server.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Node;
+import io.raftctl.proto.v1.HistoryIdentity;
+import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.RequestException;
+import io.raftctl.transport.grpc.GreetingCodec;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// | `raftctl-passed-on` | another node has passed the call on |
 /// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
 /// | `raftctl-user-bin` | the user of that client; empty if it has none |
+/// | `raftctl-history-bin` | the [ClusterIdentity] of the calling node |
 /// | `client-api-version` | the release of a client of etcd, such as `3.6` |
 /// | `hasleader` | see [LeaderRequirement] |
 public final class CallHeaders {
@@ -45,6 +52,9 @@ public final class CallHeaders {
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<byte[]> USER =
       Metadata.Key.of("raftctl-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private static final Metadata.Key<byte[]> HISTORY =
+      Metadata.Key.of("raftctl-history-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private CallHeaders() {}
 
@@ -96,12 +106,28 @@ public final class CallHeaders {
     return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8));
   }
 
+  /// The cluster of the calling node; [ClusterIdentity#NONE] for a client.
+  static ClusterIdentity history(Metadata headers) {
+    byte[] history = headers.get(HISTORY);
+    try {
+      return history == null
+          ? ClusterIdentity.NONE
+          : GreetingCodec.decode(HistoryIdentity.parseFrom(history));
+    } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+      throw RequestException.invalid("the header " + HISTORY.name() + " is invalid");
+    }
+  }
+
   /// The headers with which a node calls another one.
   static Metadata ofNode(Node node) {
     Metadata headers = new Metadata();
     String token = node.access().users().nodeToken();
     if (token != null) {
       headers.put(TOKEN, token);
+    }
+    NodeIdentity identity = node.identity();
+    if (identity != null) {
+      headers.put(HISTORY, GreetingCodec.encode(identity.cluster()).toByteArray());
     }
     return headers;
   }

@@ -11,6 +11,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.node.Cancellation;
+import io.raftctl.node.Node;
 import io.raftctl.server.connection.GuardedCall;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
@@ -21,6 +22,7 @@ import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.RequestMemory;
+import io.raftctl.service.peers.PeerAdmission;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,11 +34,14 @@ import org.jspecify.annotations.Nullable;
 /// Serves [RpcMethod]s on one port: it makes a [Caller] from the headers of each call, and a status
 /// from each problem.
 public final class GrpcApi {
+  private final Node node;
   private final AccessControl access;
   private final LeaderRequirement requirement;
   private final RequestReports reports;
 
-  public GrpcApi(AccessControl access, LeaderRequirement requirement, RequestReports reports) {
+  public GrpcApi(
+      Node node, AccessControl access, LeaderRequirement requirement, RequestReports reports) {
+    this.node = node;
     this.access = access;
     this.requirement = requirement;
     this.reports = reports;
@@ -104,6 +109,7 @@ public final class GrpcApi {
     Cancellation cancellation = guarded == null ? new Cancellation() : guarded.cancellation();
     Replies<A> replies = new Replies<>(call, api, headers, report, cancellation);
     try {
+      PeerAdmission.requireSameHistory(node, CallHeaders.history(headers));
       Caller caller =
           CallHeaders.read(report.admitted(method.admit(access, client, api)), headers)
               .withMemory(guarded == null ? RequestMemory.UNLIMITED : guarded.memory())

@@ -130,11 +130,8 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     return new BlockedLinks(now.getBlocked(), now.getBlockedLinksList(), now.getUndroppedList());
   }
 
-  /// Asks a member to record this node's address in the log. If this node is not a member yet, it
-  /// is added, and becomes a voter once it has caught up.
-  ///
-  /// @param incarnation the incarnation of this node's data directory
-  public void introduce(Address member, Address own, long incarnation) {
+  @Override
+  public CompletableFuture<?> introduce(Address member, Address own, long incarnation) {
     ChangeMembersRequest request =
         ChangeMembersRequest.newBuilder()
             .setCluster(served.cluster())
@@ -142,7 +139,7 @@ public final class PeerAdmin implements Peers, AutoCloseable {
             .setVote(true)
             .setIncarnation(incarnation)
             .build();
-    var _ = ask("a member", member, AdminGrpc.getChangeMembersMethod(), request, MEMBERS_MAX);
+    return send("a member", member, AdminGrpc.getChangeMembersMethod(), request, MEMBERS_MAX, true);
   }
 
   @Override
@@ -168,16 +165,12 @@ public final class PeerAdmin implements Peers, AutoCloseable {
   }
 
   private <Q, A> A ask(NodeId node, MethodDescriptor<Q, A> method, Q request, Duration atMost) {
-    return ask("node " + node, served.requireAddress(node), method, request, atMost);
-  }
-
-  private <Q, A> A ask(
-      String node, Address address, MethodDescriptor<Q, A> method, Q request, Duration atMost) {
+    Address address = served.requireAddress(node);
     try {
-      return Blocking.await(send(node, address, method, request, atMost, true));
+      return Blocking.await(send("node " + node, address, method, request, atMost, true));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw unanswered(node, address, "this node is stopping");
+      throw unanswered("node " + node, address, "this node is stopping");
     }
   }
 

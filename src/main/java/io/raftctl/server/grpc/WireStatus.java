@@ -56,6 +56,7 @@ final class WireStatus {
         .setName(details.name())
         .addAllClientUrls(details.clientUrls())
         .setMaxRequestBytes(details.commandBytesMax())
+        .addAllConflicts(details.conflicts())
         .build();
   }
 
@@ -88,6 +89,7 @@ final class WireStatus {
             new TreeMap<>(reply.getRoundTripMicrosMap()),
             reply.getName(),
             reply.getClientUrlsList(),
-            CommandSize.limit(reply.getMaxRequestBytes())));
+            CommandSize.limit(reply.getMaxRequestBytes()),
+            reply.getConflictsList()));
   }
 }

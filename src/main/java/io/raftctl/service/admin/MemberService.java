@@ -36,7 +36,8 @@ public final class MemberService {
   private final Background background;
 
   /// @param addresses the known addresses
-  /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
+  /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log,
+  ///   and may refuse them
   public MemberService(
       String cluster,
       Node local,
@@ -113,9 +114,12 @@ public final class MemberService {
       NodeId node = added.getKey();
       // A node with a member's id and another data directory cannot change the member's address,
       // because the member itself may still run.
-      if (incarnation != 0 && now.committedMembers().hasOtherIncarnation(node, incarnation)) {
+      if (incarnation != 0
+          && now.committedMembers().hasOtherIncarnation(node, incarnation)
+          && !now.members().isRecorded(node, incarnation)) {
         throw RequestException.excluded(
-            MembershipChange.refusalAfterLostDisk(node), "remove it, and add it with a new id");
+            MembershipChange.refusalAfterLostDisk(node),
+            "start it with its own directory, or with --rejoin");
       }
       if (change.vote()
           && (incarnation == 0 || !now.members().hasOtherIncarnation(node, incarnation))) {

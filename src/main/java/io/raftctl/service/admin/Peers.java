@@ -1,5 +1,6 @@
 package io.raftctl.service.admin;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.raft.NodeId;
@@ -31,4 +32,10 @@ public interface Peers {
   ///
   /// @param incarnation as in [MemberService#changeThroughAnyNode]
   CompletableFuture<?> changeMembers(NodeId leader, MemberRequest change, long incarnation);
+
+  /// Asks a member to record this node's address in the log. If this node is not a member yet, it
+  /// is added, and becomes a voter once it has caught up.
+  ///
+  /// @param incarnation the incarnation of this node's data directory
+  CompletableFuture<?> introduce(Address member, Address own, long incarnation);
 }

@@ -34,6 +34,7 @@ public final class ServedNode {
   private final @Nullable ExecMachine program;
   private final @Nullable KeyValueStore store;
   private final Supplier<MemberAttributes> attributes;
+  private final Supplier<List<String>> conflicts;
   private final ClientCredentials credentials;
   private final int commandBytesMax;
 
@@ -42,6 +43,7 @@ public final class ServedNode {
   /// @param program the program that is the state machine, or null for the built-in one
   /// @param store the built-in state machine, if it is the one of this node
   /// @param attributes the name and URLs of this node, as clients of etcd see them
+  /// @param conflicts see [NodeReport.Details]
   /// @param credentials with which this node sends requests to others
   /// @param commandBytesMax the size of the largest command that this node accepts
   public ServedNode(
@@ -55,7 +57,8 @@ public final class ServedNode {
       @Nullable KeyValueStore store,
       Supplier<MemberAttributes> attributes,
       ClientCredentials credentials,
-      int commandBytesMax) {
+      int commandBytesMax,
+      Supplier<List<String>> conflicts) {
     this.cluster = cluster;
     this.id = id;
     this.members = members;
@@ -66,6 +69,7 @@ public final class ServedNode {
     this.store = store;
     this.attributes = attributes;
     this.credentials = credentials;
+    this.conflicts = conflicts;
     this.commandBytesMax = commandBytesMax;
   }
 
@@ -126,7 +130,8 @@ public final class ServedNode {
         null,
         () -> MemberAttributes.NONE,
         ClientCredentials.NONE,
-        CommandSize.DEFAULT_BYTES_MAX);
+        CommandSize.DEFAULT_BYTES_MAX,
+        List::of);
   }
 
   /// The address of a node, or null if it is unknown.
@@ -165,7 +170,8 @@ public final class ServedNode {
             roundTripMicros,
             own.name(),
             own.clientUrls(),
-            commandBytesMax));
+            commandBytesMax,
+            conflicts.get()));
   }
 
   public static List<String> texts(Collection<NodeId> nodes) {

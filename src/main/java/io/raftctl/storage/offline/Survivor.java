@@ -240,6 +240,7 @@ public final class Survivor implements Closeable {
     requireOther(target.cluster());
     target.create(
         last(),
+        identity.cluster(),
         options,
         owner -> {
           if (snapshot != null) {

@@ -1,5 +1,7 @@
 package io.raftctl.storage.snapshot;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
@@ -11,6 +13,8 @@ import io.raftctl.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.HexFormat;
+import java.util.UUID;
 
 /// Creates the data directory of a new cluster's node from a snapshot, or from other data.
 ///
@@ -54,21 +58,27 @@ public final class Restore {
     DataDirectory.reserve(disk, cluster, node);
     SnapshotReader reader = new SnapshotReader(source, name);
     requireOther(reader.header(), cluster, name);
-    return from(reader.header().last(), writer -> copy(reader, writer));
+    SnapshotHeader header = reader.header();
+    String members = HexFormat.of().formatHex(header.configuration());
+    return from(header.last(), header.cluster() + members, writer -> copy(reader, writer));
   }
 
   /// The same for a state that `body` writes.
   ///
   /// @param last the entry after which the log of the new cluster begins
-  public Snapshot from(EntryId last, SnapshotStore.Body body) throws IOException {
+  /// @param history any text that differs between the clusters from which the data may be
+  public Snapshot from(EntryId last, String history, SnapshotStore.Body body) throws IOException {
     Snapshot[] restored = new Snapshot[1];
-    create(last, LogOptions.OFFLINE, _ -> restored[0] = save(last, body));
+    create(last, history, LogOptions.OFFLINE, _ -> restored[0] = save(last, body));
     return restored[0];
   }
 
   /// The same for data that `seed` writes, and that end with the entry `last`.
-  public void create(EntryId last, LogOptions options, DataDirectory.Seed seed) throws IOException {
-    DataDirectory.Origin origin = new DataDirectory.Origin(last.index(), changes);
+  public void create(EntryId last, String history, LogOptions options, DataDirectory.Seed seed)
+      throws IOException {
+    long fingerprint =
+        UUID.nameUUIDFromBytes((last + " " + history).getBytes(UTF_8)).getLeastSignificantBits();
+    DataDirectory.Origin origin = new DataDirectory.Origin(last.index(), changes, fingerprint);
     DataDirectory.create(disk, cluster, node, incarnation, origin, options, seed);
   }
 

@@ -2,16 +2,15 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.raftctl.api.Address;
-import io.raftctl.api.ErrorCode;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.Greeting;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerConnections;
+import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.Transport;
 import java.time.Duration;
@@ -24,6 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each peer has two lanes, with a connection each. So small urgent messages (heartbeats, votes,
 /// answers) never wait behind entries: not in a queue, a flow control window or a socket's buffer.
-public final class GrpcTransport implements Transport, AutoCloseable {
+public final class GrpcTransport implements Transport, PeerConnections, AutoCloseable {
   private static final int COUNT_MAX = 4096;
   private static final long URGENT_BYTES_MAX = 1 << 20;
   private static final long BULK_BYTES_MAX = 16 << 20;
@@ -59,28 +59,22 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   final LinkFaults faults;
   final MessageCounts traffic;
   final Consumer<String> log;
-  private final ClusterMismatch mismatch = new ClusterMismatch();
+  final Observer observer;
 
   private final Consumer<List<Message>> sending;
   private final RateLimitedLog limitedLog;
-  private final Consumer<Expulsion> expelled;
 
   private final Set<NodeId> temporaryPeers = new LinkedHashSet<>(); // Guarded by this.
   private volatile SortedMap<NodeId, Lanes> peers =
       new TreeMap<>(); // The map is replaced, never changed.
-  private volatile long incarnation = NodeIncarnation.UNKNOWN;
-
-  /// The address that this node sends to its peers.
-  private volatile Address own;
 
   private volatile boolean closed;
 
   /// The identity that this node sends on each stream.
   ///
-  /// @param address the address of this node, until [#setAddress] changes it
+  /// @param greeting gives the current greeting
   /// @param identity null if this node sends plain text
-  public record Sender(
-      String cluster, NodeId id, Address address, @Nullable TlsIdentity identity) {}
+  public record Sender(Supplier<Greeting> greeting, @Nullable TlsIdentity identity) {}
 
   private record Lanes(Address address, PeerLane urgent, PeerLane bulk) {
     List<PeerLane> both() {
@@ -95,10 +89,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   /// @param sending takes the messages of each [#send] before they are queued
-  /// @param log takes a line when a peer refuses this node, at a limited rate, and when a member is
-  ///   lost or back
-  /// @param expelled takes the reason when a peer reports that this node is permanently excluded
-  ///   from the cluster
+  /// @param log takes a line when TLS fails or no node answers, at a limited rate, and when a
+  ///   member is lost or back
   public GrpcTransport(
       Sender sender,
       IoThread io,
@@ -106,48 +98,31 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       MessageCounts traffic,
       Consumer<List<Message>> sending,
       Consumer<String> log,
-      Consumer<Expulsion> expelled) {
+      Observer observer) {
     this.sender = sender;
-    this.own = sender.address;
+
     this.io = io;
     this.faults = faults;
     this.traffic = traffic;
     this.sending = sending;
     this.log = log;
     this.limitedLog = new RateLimitedLog(log, LOGGED_REFUSALS_MAX);
-    this.expelled = expelled;
+    this.observer = observer;
 
     io.schedule(CHECK_INTERVAL, this::check);
   }
 
-  public ClusterMismatch mismatch() {
-    return mismatch;
-  }
-
-  /// Sets the incarnation that this node sends. Called before the first message is sent.
-  public void setIncarnation(long ownIncarnation) {
-    incarnation = ownIncarnation;
-  }
-
-  /// Sets the address that this node sends on each new stream.
-  public void setAddress(Address address) {
-    own = address;
-  }
-
-  /// Sets the members. Connects to each new one at once, so that the first election need not wait.
-  ///
-  /// @param members the members and their addresses; this node itself is ignored
+  @Override
   public synchronized void follow(Map<NodeId, Address> members) {
     TreeMap<NodeId, Lanes> next = new TreeMap<>();
     temporaryPeers.removeAll(members.keySet());
     temporaryPeers.forEach(node -> next.put(node, Objects.requireNonNull(peers.get(node))));
     members.forEach((member, address) -> next.put(member, lanes(member, address)));
-    next.remove(sender.id);
+    next.remove(sender.greeting.get().id());
     become(next);
   }
 
-  /// Takes the address that a peer has sent. It is tried as well, if the peer cannot be reached at
-  /// the known address.
+  @Override
   public void addressReported(NodeId peer, Address address) {
     Lanes known = peers.get(peer);
     if (known != null) {
@@ -155,8 +130,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /// Connects to a node that the last call of [#follow] did not contain. The node may become a
-  /// member, or it is a member whose address was unknown.
+  @Override
   public void connectTo(NodeId node, Address address) {
     Lanes known = peers.get(node);
     if (known == null || !known.address.equals(address)) {
@@ -164,7 +138,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /// Keeps the connections to a peer, even if the next call of [#follow] does not contain it.
+  @Override
   public synchronized void keep(NodeId peer) {
     Lanes known = peers.get(peer);
     if (known != null) {
@@ -172,7 +146,13 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /// The nodes that [#connectTo] or [#keep] has added and [#follow] has not, with their addresses.
+  @Override
+  public void probe(NodeId peer) {
+    Lanes known = peers.get(peer);
+    io.execute(known == null ? () -> observer.contacted(peer, null) : known.urgent::probe);
+  }
+
+  @Override
   public synchronized SortedMap<NodeId, Address> temporaryPeers() {
     TreeMap<NodeId, Address> reached = new TreeMap<>();
     SortedMap<NodeId, Lanes> now = peers;
@@ -287,34 +267,31 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /// Whether this node may introduce itself to a peer. It must know its incarnation before;
   /// otherwise it would look like a node that has lost its disk.
   boolean mayIntroduceItself(NodeId peer) {
-    return incarnation != NodeIncarnation.UNKNOWN && !faults.cutsTo(peer);
-  }
-
-  /// Adds this node's address, incarnation and formats to a batch.
-  void introduce(PeerBatch.Builder batch) {
-    batch.setAddress(own.toString()).setIncarnation(incarnation).setFormats(FormatVersion.NEWEST);
+    return !sender.greeting.get().isStarting() && !faults.cutsTo(peer);
   }
 
   PeerBatch.Builder batchTo(NodeId peer) {
+    Greeting own = sender.greeting.get();
     return PeerBatch.newBuilder()
-        .setCluster(sender.cluster)
-        .setFrom(sender.id.value())
+        .setCluster(own.cluster())
+        .setFrom(own.id().value())
         .setTo(peer.value());
   }
 
-  void refused(NodeId peer, Address address, Throwable refusal) {
-    Status status = Status.fromThrowable(refusal);
-    String reason = NodeRefusal.reason(status);
-    RefusalKind kind = NodeRefusal.kind(refusal).orOfEarlierRelease(reason, sender.id);
-    if (status.getCode() == Status.Code.PERMISSION_DENIED && NodeRefusal.is(refusal)) {
-      expelled.accept(new Expulsion(NodeRefusal.problem(refusal, ErrorCode.DENIED, reason), kind));
+  /// @param greeting that of the refusing node, if it has sent one
+  void refused(NodeId peer, Address address, @Nullable Greeting greeting, Throwable refusal) {
+    String reason = NodeRefusal.reason(Status.fromThrowable(refusal));
+    if (NodeRefusal.is(refusal)) {
+      RefusalKind kind =
+          NodeRefusal.kind(refusal).orOfEarlierRelease(reason, sender.greeting.get().id());
+      observer.contacted(peer, new Response(address, greeting, new PeerRefusal(kind, reason)));
+      return;
     }
     String behaviour =
         TlsRefusal.is(refusal)
             ? TlsRefusal.describe(refusal, sender.identity)
-            : (NodeRefusal.is(refusal) ? "refuses this node: " : "does not answer as a node does: ")
-                + reason;
+            : "does not answer as a node does: " + reason;
     limitedLog.log("node %s at %s %s".formatted(peer, address, behaviour));
-    mismatch.refused(peer, kind, peers.keySet());
+    observer.contacted(peer, null);
   }
 }

@@ -50,7 +50,7 @@ final class MessageCodec {
 
   /// The largest valid number of nodes in a message. No cluster is that large. The limit protects
   /// the receiver, which may connect to each of these nodes.
-  private static final int NODES_MAX = 1024;
+  static final int NODES_MAX = 1024;
 
   /// The largest valid number of requested entries. No correct node requests that many. The limit
   /// protects the receiver, which looks up each entry.
@@ -104,7 +104,11 @@ final class MessageCodec {
               SnapshotStored.newBuilder().setLast(id(m.last())).setPosition(m.position()));
       case Message.Heartbeat m ->
           wire.setHeartbeat(
-              Heartbeat.newBuilder().setRound(m.round()).setCommitIndex(m.commitIndex()));
+              Heartbeat.newBuilder()
+                  .setRound(m.round())
+                  .setCommitIndex(m.commitIndex())
+                  .setCommitTerm(m.commitTerm())
+                  .setIncarnation(m.incarnation()));
       case Message.HeartbeatReply m ->
           wire.setHeartbeatReply(
               HeartbeatReply.newBuilder().setRound(m.round()).setShortOfRoom(m.shortOfRoom()));
@@ -242,7 +246,9 @@ final class MessageCodec {
             to,
             term,
             number(heartbeat.getRound(), "round"),
-            number(heartbeat.getCommitIndex(), "commit index"));
+            number(heartbeat.getCommitIndex(), "commit index"),
+            number(heartbeat.getCommitTerm(), "term"),
+            heartbeat.getIncarnation());
       }
       case HEARTBEAT_REPLY -> {
         HeartbeatReply reply = wire.getHeartbeatReply();

@@ -15,6 +15,8 @@ import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.Greeting;
+import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.grpc.bypass.Bypass;
 import io.raftctl.transport.grpc.bypass.PeerWriter;
 import java.io.IOException;
@@ -58,8 +60,8 @@ final class PeerLane {
   private final Address address;
   private final SendQueue outbox;
 
-  /// Whether this lane measures round trips. On the lane with large messages, the measurement would
-  /// mostly reflect their size.
+  /// Whether this lane measures round trips, and reports each contact. On the lane with large
+  /// messages, the measurement would mostly reflect their size.
   private final boolean times;
 
   private final PeerContact contact;
@@ -158,6 +160,16 @@ final class PeerLane {
     }
   }
 
+  /// Asks the peer for an answer now.
+  void probe() {
+    if (stream == null) {
+      connect();
+    } else {
+      stream.isProbing = true;
+      stream.drain();
+    }
+  }
+
   private void resolve(Address next) {
     try {
       InetSocketAddress resolved = Channels.resolve(next);
@@ -191,6 +203,9 @@ final class PeerLane {
   private void lose(Address tried, String reason) {
     transport.traffic.of(peer).failures().increment();
     contact.failed(tried, reason, System.nanoTime());
+    if (times && state != State.CLOSED) {
+      transport.observer.contacted(peer, null);
+    }
     fail(backoffMillis);
   }
 
@@ -313,8 +328,13 @@ final class PeerLane {
     /// The number of answered measurements.
     private long answered;
 
-    /// Whether this node has introduced itself to the peer.
-    private boolean introduced;
+    /// The last greeting that this node has sent. The next field is the peer's.
+    private @Nullable Greeting sentGreeting;
+
+    private @Nullable Greeting peerGreeting;
+
+    /// Whether the next measurement is due at once.
+    private boolean isProbing;
 
     /// The start of the measurement that is not answered yet; 0 if there is none.
     private long askedNanos;
@@ -371,6 +391,9 @@ final class PeerLane {
       while (writer == null ? !Bypass.IS_ON && requests.isReady() : writer.isReady()) {
         stuckNanos = 0;
         PeerBatch.Builder batch = nextBatch();
+        // It is read after the messages, so that it is at least as new as they are.
+        Greeting greeting = transport.sender.greeting().get();
+        boolean introduced = greeting.equals(sentGreeting);
         boolean silent = introduced && !isToAsk(IDLE_ASK_INTERVAL_NANOS);
         if (batch == null && (silent || !transport.mayIntroduceItself(peer))) {
           return;
@@ -379,8 +402,8 @@ final class PeerLane {
         batch = batch == null ? transport.batchTo(peer) : batch;
         transport.traffic.sent().add(batch.getMessagesCount());
         if (!introduced) {
-          transport.introduce(batch);
-          introduced = true;
+          batch = GreetingCodec.encode(greeting, batch);
+          sentGreeting = greeting;
         }
         PeerBatch whole = asking(batch).build();
         transport.traffic.of(peer).sentBytes().add(whole.getSerializedSize());
@@ -405,14 +428,15 @@ final class PeerLane {
       if (isToAsk(ASK_INTERVAL_NANOS)) {
         askedNanos = System.nanoTime();
         lastAskNanos = askedNanos;
+        isProbing = false;
         batch.setAsk(++asks);
       }
       return batch;
     }
 
     private boolean isToAsk(long intervalNanos) {
-      boolean first = times && answered < FIRST_ASKS;
-      return askedNanos == 0 && (first || System.nanoTime() - lastAskNanos >= intervalNanos);
+      boolean isDue = isProbing || (times && answered < FIRST_ASKS);
+      return askedNanos == 0 && (isDue || System.nanoTime() - lastAskNanos >= intervalNanos);
     }
 
     long silentNanos(long now) {
@@ -423,14 +447,26 @@ final class PeerLane {
 
     @Override
     public void onNext(Arrived arrived) {
-      if (stream == this && arrived.getAsk() == asks) {
+      if (stream == this && arrived.hasReceiver()) {
+        try {
+          peerGreeting = GreetingCodec.decode(arrived.getReceiver());
+        } catch (IllegalArgumentException malformed) {
+          lose(reached, "its answer is invalid");
+          return;
+        }
+        if (times && answered > 0) {
+          probe(); // The next answer shows whether the peer still accepts this node.
+        }
+      } else if (stream == this && arrived.getAsk() == asks) {
         if (times) {
+          transport.observer.contacted(
+              peer, new PeerConnections.Response(reached, peerGreeting, null));
           Duration time = Duration.ofNanos(System.nanoTime() - askedNanos);
           transport.traffic.roundTrips().add(peer, time);
           transport.traffic.of(peer).roundTrips().add(time.toNanos());
         }
         contact.answered(reached);
-        transport.mismatch().accepted(peer);
+
         answered++;
         askedNanos = 0;
         backoffMillis = BACKOFF_MILLIS_MIN;
@@ -447,7 +483,7 @@ final class PeerLane {
           lose(reached, PeerContact.reason(error)); // The peer may be stopping or restarting.
         } else {
           contact.refused();
-          transport.refused(peer, reached, error);
+          transport.refused(peer, reached, peerGreeting, error);
           fail(BACKOFF_MILLIS_REFUSED);
         }
       }

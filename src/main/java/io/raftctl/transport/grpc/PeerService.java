@@ -2,7 +2,6 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.raftctl.api.Address;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
@@ -10,48 +9,47 @@ import io.raftctl.proto.v1.PeerMessage;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.transport.Greeting;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerCheck;
+import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
-import io.raftctl.transport.grpc.ClusterCheck.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Receives messages from peers. It checks the sender and the receiver of a batch before it reads
 /// any message, so that no term of another cluster reaches this node.
 public final class PeerService extends PeerGrpc.PeerImplBase {
-  private static final int NAME_CHARS_MAX = 64;
+
   private static final int REASON_CHARS_MAX = 300;
 
-  private final String cluster;
-  private final NodeId self;
-  private final ClusterCheck admission;
+  private final Supplier<Greeting> own;
+  private final PeerCheck admission;
   private final LinkFaults faults;
   private final MessageCounts traffic;
   private final MessageDelay delay;
   private final Consumer<Input.Received> node;
   private final RateLimitedLog limitedLog;
 
-  /// @param admission decides which nodes of this cluster may send messages
+  /// @param own the greeting of this node
+  /// @param admission decides which nodes may send messages
   /// @param delay holds back the messages on their way to `node`
   /// @param node takes the messages and never waits
-  /// @param log takes a line when a node is refused, at a limited rate
+  /// @param log takes a line about an invalid batch, at a limited rate
   public PeerService(
-      String cluster,
-      NodeId self,
-      ClusterCheck admission,
+      Supplier<Greeting> own,
+      PeerCheck admission,
       LinkFaults faults,
       MessageCounts traffic,
       MessageDelay delay,
       Consumer<Input.Received> node,
       Consumer<String> log) {
-    this.cluster = cluster;
-    this.self = self;
+    this.own = own;
     this.admission = admission;
     this.faults = faults;
     this.traffic = traffic;
@@ -65,29 +63,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     return new Inbound(answers);
   }
 
-  /// The reason why this batch is not for this node, or null. Both nodes log it after the mention
-  /// of the sender, so "its" always refers to the sender.
-  private @Nullable Refusal foreign(PeerBatch batch) {
-    if (!batch.getCluster().equals(cluster)) {
-      String why = "its cluster is '%s', not '%s'".formatted(shown(batch.getCluster()), cluster);
-      return new Refusal(RefusalKind.OTHER_CLUSTER, why);
-    }
-    if (!batch.getTo().equals(self.value())) {
-      String why =
-          "its messages are for node '%s', but the receiver is node '%s'"
-              .formatted(shown(batch.getTo()), self);
-      return new Refusal(RefusalKind.OTHER, why);
-    }
-    if (!NodeId.isLegal(batch.getFrom()) || batch.getFrom().equals(self.value())) {
-      String why =
-          "its id '%s' is invalid, or that of the receiver".formatted(shown(batch.getFrom()));
-      return new Refusal(RefusalKind.OTHER, why);
-    }
-    return null;
-  }
-
-  private List<Message> decode(PeerBatch batch) {
-    NodeId from = new NodeId(batch.getFrom());
+  private static List<Message> decode(PeerBatch batch, NodeId from, NodeId self) {
     List<Message> messages = new ArrayList<>(batch.getMessagesCount());
     for (PeerMessage message : batch.getMessagesList()) {
       messages.add(MessageCodec.decode(message, from, self));
@@ -95,13 +71,13 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     return messages;
   }
 
-  private void deliver(NodeId from, long incarnation, int formats, List<Message> messages) {
+  private void deliver(Greeting sender, List<Message> messages) {
     for (Message message : messages) {
-      if (faults.cutsFrom(from)) {
+      if (faults.cutsFrom(sender.id())) {
         traffic.droppedByFault().increment();
       } else {
         traffic.received().increment();
-        node.accept(new Input.Received(message, incarnation, formats));
+        node.accept(sender.with(message));
       }
     }
   }
@@ -110,9 +86,11 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
   private final class Inbound implements StreamObserver<PeerBatch> {
     private final StreamObserver<Arrived> answers;
     private final @Nullable CertifiedName caller = ShownCertificate.current();
-    private @Nullable Address address;
-    private long incarnation = NodeIncarnation.UNKNOWN;
-    private int formats = FormatVersion.FIRST;
+    private @Nullable Greeting sender;
+
+    /// The last greeting that this node has sent on the stream.
+    private @Nullable Greeting sent;
+
     private boolean ended;
 
     Inbound(StreamObserver<Arrived> answers) {
@@ -124,49 +102,64 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       if (ended) {
         return;
       }
-      Refusal foreign = foreign(batch);
-      if (foreign != null) {
-        refuse(Status.FAILED_PRECONDITION, batch, foreign);
-        return;
-      }
-      NodeId from = new NodeId(batch.getFrom());
+      Greeting self = greet();
+      Greeting from;
       try {
-        if (!batch.getAddress().isEmpty()) {
-          address = Address.parse(batch.getAddress());
-        }
-        if (batch.getIncarnation() != NodeIncarnation.UNKNOWN) {
-          incarnation = batch.getIncarnation();
-          formats = batch.getFormats();
-        }
+        from = senderOf(batch);
       } catch (IllegalArgumentException malformed) {
-        refuseInvalid(batch, "it sent an invalid address");
-        return;
-      }
-      Refusal refusal = admission.refusal(from, incarnation, address, caller);
-      if (refusal != null) {
         Status status =
-            refusal.kind() == RefusalKind.EXCLUDED
-                ? Status.PERMISSION_DENIED
-                : Status.FAILED_PRECONDITION;
-        refuse(status, batch, refusal);
+            NodeId.isLegal(batch.getFrom()) ? Status.INVALID_ARGUMENT : Status.FAILED_PRECONDITION;
+        refuseInvalid(status, batch, "it sent an invalid id, address or identity");
         return;
       }
-      traffic.of(from).receivedBytes().add(batch.getSerializedSize());
-      List<Message> messages;
-      try {
-        messages = decode(batch);
-      } catch (IllegalArgumentException malformed) {
-        String reason = shown(String.valueOf(malformed.getMessage()), REASON_CHARS_MAX);
-        refuseInvalid(batch, "it sent an invalid message: " + reason);
-        return;
+      PeerRefusal refusal = admission.refusal(from, batch.getTo(), caller);
+      if (refusal == null) {
+        accept(batch, from, self.id());
+      } else if (refusal.kind() != RefusalKind.UNDECIDED) {
+        // A node of an earlier release ends after a single PERMISSION_DENIED.
+        boolean isRemoved = refusal.kind() == RefusalKind.EXCLUDED;
+        refuse(isRemoved ? Status.PERMISSION_DENIED : Status.FAILED_PRECONDITION, refusal);
       }
-      long sender = incarnation;
-      int understood = formats;
-      delay.oneWay(() -> deliver(from, sender, understood, messages));
       if (batch.getAsk() != 0) {
         // The peer measures the time of both ways by this answer.
         delay.bothWays(() -> answer(batch.getAsk()));
       }
+    }
+
+    /// Sends this node's greeting if it has changed.
+    private Greeting greet() {
+      Greeting now = own.get();
+      if (!now.equals(sent)) {
+        sent = now;
+        answers.onNext(
+            Arrived.newBuilder()
+                .setReceiver(GreetingCodec.encode(now, PeerBatch.newBuilder()))
+                .build());
+      }
+      return now;
+    }
+
+    private Greeting senderOf(PeerBatch batch) {
+      if (sender == null
+          || !batch.getAddress().isEmpty()
+          || !sender.cluster().equals(batch.getCluster())
+          || !sender.id().value().equals(batch.getFrom())) {
+        sender = GreetingCodec.decode(batch);
+      }
+      return sender;
+    }
+
+    private void accept(PeerBatch batch, Greeting from, NodeId self) {
+      traffic.of(from.id()).receivedBytes().add(batch.getSerializedSize());
+      List<Message> messages;
+      try {
+        messages = decode(batch, from.id(), self);
+      } catch (IllegalArgumentException malformed) {
+        String reason = PeerRefusal.shown(String.valueOf(malformed.getMessage()), REASON_CHARS_MAX);
+        refuseInvalid(Status.INVALID_ARGUMENT, batch, "it sent an invalid message: " + reason);
+        return;
+      }
+      delay.oneWay(() -> deliver(from, messages));
     }
 
     private void answer(long ask) {
@@ -175,14 +168,15 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       }
     }
 
-    private void refuseInvalid(PeerBatch batch, String why) {
-      refuse(Status.INVALID_ARGUMENT, batch, new Refusal(RefusalKind.OTHER, why));
+    private void refuseInvalid(Status status, PeerBatch batch, String why) {
+      limitedLog.log("refused node '" + PeerRefusal.shown(batch.getFrom()) + "': " + why);
+      refuse(status, new PeerRefusal(RefusalKind.OTHER, why));
     }
 
-    private void refuse(Status status, PeerBatch batch, Refusal refusal) {
+    private void refuse(Status status, PeerRefusal refusal) {
       ended = true;
       traffic.refused().increment();
-      limitedLog.log("refused node '" + shown(batch.getFrom()) + "': " + refusal.why());
+
       Status explained = status.withDescription(refusal.why());
       answers.onError(NodeRefusal.refusal(explained, "refused", "", refusal.kind()));
     }
@@ -199,15 +193,5 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         answers.onCompleted();
       }
     }
-  }
-
-  /// Text from an unknown sender, in a form that is safe for a line of the log.
-  private static String shown(String text) {
-    return shown(text, NAME_CHARS_MAX);
-  }
-
-  private static String shown(String text, int charsMax) {
-    String front = text.length() <= charsMax ? text : text.substring(0, charsMax) + "...";
-    return front.replaceAll("[^\\x20-\\x7e]", "?");
   }
 }

@@ -155,7 +155,7 @@ class MembershipEndToEndTest {
     start(wiped, "--peers=1=%s,2=%s,3=%s".formatted(address(1), address(2), address(3)));
     assertThat(ended(wiped)).isEqualTo(DENIED);
     assertThat(Files.readString(folder.resolve(wiped + ".err")))
-        .contains("raftctl member remove " + wiped, "new --id and --join");
+        .contains("that its volume is mounted", "add --rejoin");
 
     Await.until("another one leads", () -> leader() > 0 && leader() != wiped);
     assertOk("member", "remove", String.valueOf(wiped));

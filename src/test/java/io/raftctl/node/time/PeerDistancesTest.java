@@ -31,7 +31,8 @@ class PeerDistancesTest {
               RaftConfig.Features.DEFAULT,
               RaftConfig.Limits.DEFAULT,
               FormatVersion.NEWEST,
-              null),
+              null,
+              false),
           Duration.ofMillis(15),
           log::add);
 

@@ -81,7 +81,9 @@ public final class CoreCluster {
   public static CoreCluster restored(int nodes, String log, long lastIndex) {
     CoreCluster cluster = recovered(nodes, log);
     for (int node = 1; node <= nodes; node++) {
-      cluster.node(node).restore(new RaftConfig.Restored(lastIndex, new RestoreEntry(node, false)));
+      cluster
+          .node(node)
+          .restore(new RaftConfig.Restored(lastIndex, 1, new RestoreEntry(node, false)));
     }
     return cluster;
   }
@@ -420,7 +422,7 @@ public final class CoreCluster {
       if (sender == null) {
         receiver.receive(message);
       } else {
-        receiver.receive(message, sender.incarnation(), sender.formats());
+        receiver.receive(message, sender);
       }
       stepped(receiver);
     }
@@ -428,10 +430,14 @@ public final class CoreCluster {
 
   /// Restarts the node with an empty disk; its earlier messages are lost.
   public void wipe(int node) {
+    wipe(node, false);
+  }
+
+  public void wipe(int node, boolean mayRejoin) {
     CoreNode lost = node(node);
     drop(sentBy(node));
     invariants.forget(lost.id);
-    nodes.put(lost.id, lost.wiped());
+    nodes.put(lost.id, lost.wiped(mayRejoin));
   }
 
   public static Predicate<Message> to(int node) {

@@ -3,6 +3,7 @@ package io.raftctl.raft.kit;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
+import io.raftctl.raft.members.Configuration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.TreeMap;
 /// changes.
 final class CoreInvariants {
   /// The numbers of a node at the last check.
-  private record Seen(long term, long commitIndex, Map<NodeId, Long> matchIndexes) {}
+  private record Seen(
+      long term, long commitIndex, Map<NodeId, Long> matchIndexes, Configuration members) {}
 
   private final Map<Long, NodeId> leaders = new TreeMap<>();
   private final List<Entry> committed = new ArrayList<>();
@@ -60,7 +62,7 @@ final class CoreInvariants {
 
   private void indexesNeverDecrease(CoreNode node) {
     Raft raft = node.raft();
-    Seen now = new Seen(raft.term(), raft.commitIndex(), raft.matchIndexes());
+    Seen now = new Seen(raft.term(), raft.commitIndex(), raft.matchIndexes(), raft.members());
     Seen before = seen.put(node.id, now);
     if (before != null) {
       require(before.term <= now.term, node, "a lower term than before");
@@ -69,7 +71,8 @@ final class CoreInvariants {
         before.matchIndexes.forEach(
             (peer, match) ->
                 require(
-                    match <= now.matchIndexes.getOrDefault(peer, match),
+                    match <= now.matchIndexes.getOrDefault(peer, match)
+                        || now.members.rejoinsOf(peer) > before.members.rejoinsOf(peer),
                     node,
                     "a lower match index than before"));
       }

@@ -18,6 +18,7 @@ import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -132,15 +133,17 @@ public final class CoreNode {
   }
 
   public Effects receive(Message message, long incarnation) {
-    return receive(message, incarnation, FormatVersion.FIRST);
+    return step(new Input.Received(message, incarnation, FormatVersion.FIRST, null));
   }
 
-  Effects receive(Message message, long incarnation, int formats) {
-    return step(new Input.Received(message, incarnation, formats));
+  public Effects receive(Message message, CoreNode sender) {
+    NodeIdentity identity =
+        sender.formats() < FormatVersion.RELEASE_0_6 ? null : sender.raft.identity();
+    return step(new Input.Received(message, sender.incarnation(), sender.formats(), identity));
   }
 
   /// The same node on an empty disk, of another incarnation.
-  CoreNode wiped() {
+  CoreNode wiped(boolean mayRejoin) {
     RaftConfig other =
         new RaftConfig(
             id,
@@ -151,7 +154,8 @@ public final class CoreNode {
             config.features(),
             config.limits(),
             config.formats(),
-            null);
+            null,
+            mayRejoin);
     return new CoreNode(other, HardState.INITIAL, List.of());
   }
 
@@ -175,7 +179,8 @@ public final class CoreNode {
             config.features(),
             config.limits(),
             config.formats(),
-            start);
+            start,
+            false);
     restart();
   }
 
@@ -191,7 +196,8 @@ public final class CoreNode {
             config.features(),
             config.limits(),
             formats,
-            null);
+            null,
+            false);
     restart();
   }
 

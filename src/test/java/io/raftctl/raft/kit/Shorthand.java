@@ -7,6 +7,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.RaftConfig;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
@@ -54,7 +55,8 @@ public final class Shorthand {
         features,
         limits,
         FormatVersion.FIRST,
-        null);
+        null,
+        false);
   }
 
   /// The id of an entry, written as in the output: `at(3, 2)` is `3@2`, the third entry, of term 2.
@@ -123,7 +125,9 @@ public final class Shorthand {
             new TreeSet<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            FormatVersion.FIRST);
+            FormatVersion.FIRST,
+            ClusterIdentity.NONE,
+            new TreeMap<>());
     return new Entry(id, Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(members));
   }
 

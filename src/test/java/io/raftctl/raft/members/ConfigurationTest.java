@@ -72,7 +72,9 @@ class ConfigurationTest {
                 new TreeSet<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                FormatVersion.FIRST);
+                FormatVersion.FIRST,
+                ClusterIdentity.NONE,
+                new TreeMap<>());
         TreeMap<NodeId, Long> numbers = new TreeMap<>();
         configuration.members().forEach(node -> numbers.put(node, (long) random.nextInt(5)));
         long expected = 0;
@@ -349,7 +351,7 @@ class ConfigurationTest {
       byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
       assertThatThrownBy(() -> ConfigurationFormat.decode(longer))
           .hasMessageContaining("after its end");
-      for (byte version : new byte[] {1, 5}) {
+      for (byte version : new byte[] {1, 6}) {
         bytes[0] = version;
         assertThatThrownBy(() -> ConfigurationFormat.decode(bytes))
             .hasMessageContaining("upgrade this node");

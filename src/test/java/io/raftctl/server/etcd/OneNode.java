@@ -79,7 +79,8 @@ public final class OneNode implements AutoCloseable {
             store,
             () -> MemberAttributes.NONE,
             ClientCredentials.NONE,
-            CommandSize.DEFAULT_BYTES_MAX);
+            CommandSize.DEFAULT_BYTES_MAX,
+            List::of);
     peers = new PeerAdmin(served, io);
     services =
         new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});

@@ -27,6 +27,7 @@ import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
@@ -103,7 +104,9 @@ class OneNodeTest {
             new TreeSet<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            FormatVersion.FIRST);
+            FormatVersion.FIRST,
+            ClusterIdentity.NONE,
+            new TreeMap<>());
     RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     KVGrpc.KVBlockingStub node = KVGrpc.newBlockingStub(one.channel);
     assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isOne();

@@ -137,7 +137,8 @@ class PeerAdminTest {
                 null,
                 () -> MemberAttributes.NONE,
                 ClientCredentials.NONE,
-                CommandSize.DEFAULT_BYTES_MAX),
+                CommandSize.DEFAULT_BYTES_MAX,
+                List::of),
             io);
     admins.add(admin);
     return admin;

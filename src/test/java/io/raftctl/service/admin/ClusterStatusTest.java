@@ -140,6 +140,11 @@ class ClusterStatusTest {
     Peers others =
         new Peers() {
           @Override
+          public CompletableFuture<?> introduce(Address member, Address own, long incarnation) {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
           public CompletableFuture<StatusAnswer> status(NodeId node) {
             return Blocking.start(() -> peers.apply(node));
           }

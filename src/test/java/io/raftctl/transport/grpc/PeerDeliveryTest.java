@@ -6,8 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftctl.api.Address;
-import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
 import io.raftctl.proto.v1.AppendEntries;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.LogEntry;
@@ -18,11 +16,12 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Proxy;
-import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.Link;
+import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -360,7 +359,7 @@ class PeerDeliveryTest {
       assertThat(status.getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
     }
     assertThat(two.received).isEmpty();
-    assertThat(two.log).hasSize(1); // One line in ten seconds.
+    assertThat(two.log).hasSize(3); // Invalid ids get one line in ten seconds.
   }
 
   @Test
@@ -388,11 +387,12 @@ class PeerDeliveryTest {
   @Test
   void removedNodeIsInformed() throws Exception {
     List<WiredNode> pair = pair();
-    pair.get(1).removed.add(ONE);
+    pair.get(1).peered.remove(ONE);
     pair.get(0).send(heartbeat(ONE, TWO));
-    Await.until("it knows", () -> !pair.get(0).expelled.isEmpty());
-    Problem reason = new Problem(ErrorCode.DENIED, "node 1 was removed", "");
-    assertThat(pair.get(0).expelled.peek()).isEqualTo(new Expulsion(reason, RefusalKind.EXCLUDED));
+    Await.until("it knows", () -> !pair.get(0).refusals.isEmpty());
+
+    assertThat(pair.get(0).refusals.peek())
+        .isEqualTo(new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(ONE)));
     assertThat(pair.get(1).received).isEmpty();
   }
 
@@ -408,7 +408,7 @@ class PeerDeliveryTest {
           .containsExactly(
               "node 2 at " + proxy.address() + " does not answer as a node does: forbidden");
     }
-    assertThat(one.expelled).isEmpty();
+    assertThat(one.refusals).isEmpty();
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.testing.Await;
+import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import java.nio.ByteBuffer;
@@ -95,14 +96,14 @@ class PeerLanesTest {
     try (IoThread io = new IoThread("io");
         GrpcTransport transport =
             new GrpcTransport(
-                new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1), null),
+                new GrpcTransport.Sender(
+                    () -> Greetings.of(ONE, new Address("127.0.0.1", 1)), null),
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),
                 _ -> {},
                 _ -> {},
-                _ -> {})) {
-      transport.setIncarnation(7);
+                (_, _) -> {})) {
       transport.follow(Map.of(TWO, new Address("127.0.0.1", server.getPort())));
       transport.send(messages);
       Await.until("all have come", () -> received.size() == messages.size());
@@ -138,14 +139,14 @@ class PeerLanesTest {
     try (IoThread io = new IoThread("io");
         GrpcTransport transport =
             new GrpcTransport(
-                new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1), null),
+                new GrpcTransport.Sender(
+                    () -> Greetings.of(ONE, new Address("127.0.0.1", 1)), null),
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),
                 _ -> {},
                 log::add,
-                _ -> {})) {
-      transport.setIncarnation(7);
+                (_, _) -> {})) {
       transport.follow(Map.of(TWO, new Address("127.0.0.1", server.getPort())));
       Await.until(
           "a message comes on another stream",

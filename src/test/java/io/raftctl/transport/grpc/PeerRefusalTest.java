@@ -9,6 +9,7 @@ import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerMessage;
 import io.raftctl.proto.v1.TermReply;
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import java.util.ArrayList;
@@ -23,9 +24,8 @@ class PeerRefusalTest {
   private final List<Status> refusals = new ArrayList<>();
   private final PeerService service =
       new PeerService(
-          "test",
-          SELF,
-          (_, _, _, _) -> null,
+          () -> Greetings.of(SELF, null),
+          (_, _, _) -> null,
           new LinkFaults(SELF),
           new MessageCounts(),
           MessageDelay.NONE,

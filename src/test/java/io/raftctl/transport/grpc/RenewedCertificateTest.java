@@ -28,6 +28,7 @@ import io.raftctl.server.http.Routes;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.testing.Await;
+import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import java.io.IOException;
@@ -164,14 +165,13 @@ class RenewedCertificateTest {
   private GrpcTransport connect(IoThread io, Server peer, TlsIdentity own) {
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1), own),
+            new GrpcTransport.Sender(() -> Greetings.of(ONE, new Address("127.0.0.1", 1)), own),
             io,
             new LinkFaults(ONE),
             new MessageCounts(),
             _ -> {},
             ownLog::add,
-            _ -> {});
-    transport.setIncarnation(7);
+            (_, _) -> {});
     transport.follow(Map.of(TWO, new Address("127.0.0.1", peer.getPort())));
     return transport;
   }

@@ -6,21 +6,22 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Expulsion;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.service.peers.PeeredNode;
+import io.raftctl.transport.Greeting;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
-import io.raftctl.transport.RefusalKind;
+import io.raftctl.transport.PeerConnections;
+import io.raftctl.transport.PeerRefusal;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +32,14 @@ final class WiredNode implements AutoCloseable {
   final LinkFaults faults;
   final MessageCounts traffic = new MessageCounts();
   final Queue<Message> received = new ConcurrentLinkedQueue<>();
-  final Queue<String> log = new ConcurrentLinkedQueue<>();
-  final Queue<Expulsion> expelled = new ConcurrentLinkedQueue<>();
-  final Set<NodeId> removed = new ConcurrentSkipListSet<>();
+  final Queue<String> log;
+  final PeeredNode peered;
+  final Queue<PeerRefusal> refusals = new ConcurrentLinkedQueue<>();
   final Map<NodeId, Long> incarnations = new ConcurrentSkipListMap<>();
 
   private final IoThread io;
   private final Server server;
-  private final String cluster;
+
   GrpcTransport transport;
 
   WiredNode(String cluster, String id, int port, String... peers) throws IOException {
@@ -48,15 +49,17 @@ final class WiredNode implements AutoCloseable {
   /// @param messageDelay the additional time of each message that arrives here
   WiredNode(String cluster, String id, int port, Duration messageDelay, String... peers)
       throws IOException {
-    this.cluster = cluster;
+    this.peered = new PeeredNode(cluster, id, List.of(peers));
+    this.log = peered.log;
+    peered.node.role = "leader";
+    peered.peering.begin(100 + Long.parseLong(id));
     this.id = new NodeId(id);
     this.faults = new LinkFaults(this.id);
     this.io = new IoThread("io-" + id);
     PeerService service =
         new PeerService(
-            cluster,
-            this.id,
-            (node, incarnation, _, _) -> refusal(node, incarnation, List.of(peers)),
+            peered.peering::greeting,
+            this::refusal,
             faults,
             traffic,
             new MessageDelay(messageDelay, io::schedule),
@@ -81,27 +84,28 @@ final class WiredNode implements AutoCloseable {
   void connect(Map<NodeId, Address> peers) {
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(cluster, id, address(), null),
+            new GrpcTransport.Sender(peered.peering::greeting, null),
             io,
             faults,
             traffic,
             _ -> {},
             log::add,
-            expelled::add);
-    transport.setIncarnation(100 + Long.parseLong(id.value()));
+            this::contacted);
+
     transport.follow(peers);
   }
 
-  private ClusterCheck.@Nullable Refusal refusal(
-      NodeId node, long incarnation, List<String> peers) {
-    incarnations.put(node, incarnation);
-    if (removed.contains(node)) {
-      return new ClusterCheck.Refusal(RefusalKind.EXCLUDED, "node " + node + " was removed");
+  private @Nullable PeerRefusal refusal(
+      Greeting sender, String to, @Nullable CertifiedName caller) {
+    incarnations.put(sender.id(), sender.incarnation());
+    return peered.peering.admission().refusal(sender, to, caller);
+  }
+
+  private void contacted(NodeId peer, PeerConnections.@Nullable Response response) {
+    if (response != null && response.refusal() != null) {
+      refusals.add(response.refusal());
     }
-    return peers.contains(node.value())
-        ? null
-        : new ClusterCheck.Refusal(
-            RefusalKind.OTHER, "its id '" + node + "' is none of this node's peers");
+    peered.peering.contacted(peer, response);
   }
 
   void send(Message... messages) {

@@ -2,35 +2,30 @@ package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.world.MachineFailure;
 import io.raftctl.lab.simulation.world.NodeRun;
 import io.raftctl.lab.simulation.world.SimulatedNode;
-import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.service.admin.MemberRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Sends requests to change the members: those of operators, and those of nodes that join or have
-/// moved. The latter are repeated until they succeed.
+/// Changes the members as an operator does, and lets nodes join or move.
 public final class MembershipRequests {
-  /// The interval between two requests of a node.
+  /// The interval between two requests for a node that never starts.
   private static final long PAUSE_MICROS = 250_000;
 
   private final World world;
 
-  /// A node whose address is not in its log also sends requests once it has known no leader for
-  /// this many intervals.
-  private static final int LEADERLESS_PAUSES = 8;
-
-  /// The nodes that send requests, and for how many intervals each has known no leader.
-  private final SortedMap<NodeId, Integer> asking = new TreeMap<>();
+  /// The nodes that have got the addresses of the others.
+  private final SortedSet<NodeId> asking = new TreeSet<>();
 
   public MembershipRequests(World world) {
     this.world = world;
@@ -77,11 +72,13 @@ public final class MembershipRequests {
     }
   }
 
-  /// Makes a node that joins or has moved send its requests, unless it does so already.
+  /// Gives the addresses of all machines to a node that joins or has moved, as `--join` does.
   public void announce(SimulatedNode node) {
-    if (asking.putIfAbsent(node.id(), 0) == null) {
-      introduce(node);
+    if (asking.add(node.id()) && node.failure() == MachineFailure.NEVER_UP) {
+      addAbsent(node);
     }
+    List<Address> all = world.machines().stream().map(SimulatedNode::address).toList();
+    asking.forEach(id -> world.node(id).joinThrough(all));
   }
 
   private void record(SimulatedNode leader) {
@@ -95,61 +92,19 @@ public final class MembershipRequests {
     }
   }
 
-  /// Sends a request now and after each interval, while the node needs one. In production, the
-  /// servers of nodes do this.
-  private void introduce(SimulatedNode node) {
-    Raft raft = node.raft();
-    boolean leaderless = raft != null && raft.leader() == null;
-    asking.compute(node.id(), (_, pauses) -> leaderless && pauses != null ? pauses + 1 : 0);
-    if (!known(node)) {
-      ask(node, world.machines());
-    }
-    world.after(PAUSE_MICROS, () -> introduce(node));
-  }
-
-  private boolean known(SimulatedNode node) {
-    Raft raft = node.raft();
-    if (raft == null && node.canWork()) {
-      return true; // The node is down and sends no requests.
-    }
-    if (raft != null && raft.damage().any()) {
-      return false; // The addresses may be in a damaged entry.
-    }
-    // For a node that never starts, another one sends the request.
-    Configuration members = raft == null ? world.safety().members() : raft.members();
-    String recorded = members.addresses().get(node.id());
-    if (!members.contains(node.id())) {
-      return members.removed().contains(node.id());
-    }
-    return recorded == null
-        ? asking.getOrDefault(node.id(), 0) < LEADERLESS_PAUSES
-        : recorded.equals(node.address().toString());
-  }
-
-  /// Sends the request to one running node after another, until one of them has fulfilled it. Any
-  /// node may be asked, because the operator gives the addresses of the others to a node that joins
-  /// or moves.
-  private void ask(SimulatedNode node, List<SimulatedNode> others) {
-    if (others.isEmpty() || (!joins(node) && !world.safety().members().contains(node.id()))) {
-      return;
-    }
-    NodeRun asked = others.getFirst().run();
-    List<SimulatedNode> rest = others.subList(1, others.size());
-    if (asked == null) {
-      ask(node, rest);
+  /// Sends the request of a node that ends right after it has asked to join.
+  private void addAbsent(SimulatedNode node) {
+    Configuration members = world.safety().members();
+    if (members.contains(node.id()) || members.removed().contains(node.id())) {
       return;
     }
     Map<String, String> own = Map.of(node.id().value(), node.address().toString());
     MemberRequest request = MemberRequest.of(own, List.of(), List.of(), true).sentByTheNodes();
-    var registered = asked.services().register(request, node.incarnation(), false);
-    var _ =
-        registered.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                world.after(0, () -> SimulatedServices.problem(failure));
-                world.after(0, () -> ask(node, rest));
-              }
-            });
+    NodeRun leader = world.anyLeader().map(SimulatedNode::run).orElse(null);
+    if (leader != null) {
+      var _ = leader.services().register(request, node.incarnation(), false);
+    }
+    world.after(PAUSE_MICROS, () -> addAbsent(node));
   }
 
   /// The addresses of members that the leader knows and the log does not contain.

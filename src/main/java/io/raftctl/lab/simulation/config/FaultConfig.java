@@ -34,7 +34,8 @@ public enum FaultConfig implements Named {
   FAILING_DISKS,
   /// Disks hang, for a while or until their nodes are killed.
   HANGING_DISKS,
-  /// A node loses its disk and comes back with an empty one under its old id.
+  /// A node loses its disk and comes back under its old id, with an empty one or an old copy. Other
+  /// clusters get the addresses of nodes.
   LOST_DISKS,
   /// All nodes are restarted, one at a time.
   RESTARTS

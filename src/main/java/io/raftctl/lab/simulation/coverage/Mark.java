@@ -84,6 +84,12 @@ public enum Mark {
   MISDIRECTED_REPAIRED,
   DISK_FULL_AND_HEALED,
   DISK_LOST,
+  /// A node notices that its disk is an old copy.
+  ROLLBACK_DETECTED,
+  /// A node that has lost its disk is a voter again.
+  NODE_REJOINED,
+  FOREIGN_CLUSTER,
+  CLONED_CLUSTER,
   DISK_HUNG,
   DISK_HUNG_FOR_GOOD,
   /// A leader transfers its leadership because its disk hangs.

@@ -31,6 +31,21 @@ public final class DurableModel {
 
   private HardState hardState = HardState.INITIAL;
 
+  public DurableModel copy() {
+    DurableModel copy = new DurableModel();
+    copy.base = base;
+    copy.entries.addAll(entries);
+    copy.rotten.addAll(rotten);
+    copy.replaced.addAll(replaced);
+    copy.lostTo = lostTo;
+    copy.hardState = hardState;
+    return copy;
+  }
+
+  public EntryId last() {
+    return entries.isEmpty() ? base : entries.getLast();
+  }
+
   public HardState hardState() {
     return hardState;
   }

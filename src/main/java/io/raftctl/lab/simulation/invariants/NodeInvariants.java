@@ -3,6 +3,7 @@ package io.raftctl.lab.simulation.invariants;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.progress.QueuedBytes;
 import java.util.List;
 
@@ -24,6 +25,7 @@ public final class NodeInvariants {
   private EntryId last = EntryId.NONE;
 
   private long term;
+  private Configuration members = Configuration.EMPTY;
   private List<QueuedBytes.Peer> peers = List.of();
 
   public NodeInvariants(Raft raft, ObservedStore store, RaftConfig.Limits limits) {
@@ -60,7 +62,8 @@ public final class NodeInvariants {
           at++;
         }
         boolean stays = at < now.size() && now.get(at).id().equals(before.id());
-        if (stays && now.get(at).matchIndex() < before.matchIndex()) {
+        boolean rejoins = raft.members().rejoinsOf(before.id()) > members.rejoinsOf(before.id());
+        if (stays && !rejoins && now.get(at).matchIndex() < before.matchIndex()) {
           throw new Violation(
               "monotonic: the match index of %s at leader %s went back from %d to %d"
                   .formatted(
@@ -77,6 +80,7 @@ public final class NodeInvariants {
     }
     term = raft.term();
     peers = now;
+    members = raft.members();
   }
 
   /// Checks that all queues are bounded. The cache and the entries on the way to a peer may exceed

@@ -45,9 +45,12 @@ public final class Safety {
   /// The nodes whose disks may have lost their term and vote in the last crash.
   private final SortedSet<NodeId> forgetful = new TreeSet<>();
 
-  /// The content of lost disks. If a node starts again with an empty disk and its old id, it counts
-  /// toward a quorum only for the entries of its lost disk.
-  private final SortedMap<NodeId, DurableModel> lostDisks = new TreeMap<>();
+  /// The content of the disks that each node had before a loss or rollback, until it has rejoined.
+  private final SortedMap<NodeId, List<DurableModel>> formerDisks = new TreeMap<>();
+
+  /// The nodes that have started with an empty disk and have not rejoined. They count toward a
+  /// quorum only for the entries of their former disks.
+  private final SortedSet<NodeId> lostDisks = new TreeSet<>();
 
   /// The committed members.
   private final MemberHistory history = new MemberHistory();
@@ -123,10 +126,25 @@ public final class Safety {
 
   /// Records that a node has lost its disk, and with it its log, term and votes.
   public void lostDisk(NodeId node) {
-    lostDisks.put(node, disk(node));
+    rolledBack(node, new DurableModel());
+    lostDisks.add(node);
+  }
+
+  /// Records that a node's disk has an earlier content again.
+  public void rolledBack(NodeId node, DurableModel content) {
+    formerDisks.computeIfAbsent(node, _ -> new ArrayList<>()).add(disk(node));
     forgetful.remove(node);
-    disks.put(node, new DurableModel());
+    disks.put(node, content);
     votes.remove(node);
+  }
+
+  /// Takes over the past of the cluster from whose disks this one was copied.
+  public void continueFrom(Safety original) {
+    original.disks.forEach((node, disk) -> disks.put(node, disk.copy()));
+    written.putAll(original.written);
+    committed.addAll(original.committed);
+    forgetful.addAll(original.forgetful);
+    history.follow(original.members());
   }
 
   /// The index at which the request ran, or null.
@@ -224,7 +242,7 @@ public final class Safety {
             members.hasTrustedIncarnation(node)
                 && !knowsLostEntry(node)
                 && !disk(node).lacksSnapshot()
-                && !lostDisks.containsKey(node);
+                && !lostDisks.contains(node);
     return counts.test(candidate) && members.hasQuorum(counts.and(isNotAhead));
   }
 
@@ -449,12 +467,17 @@ public final class Safety {
     }
     committed.add(link.entry);
     if (link.entry.kind() == Entry.Kind.CONFIGURATION) {
-      history.follow(ConfigurationFormat.decode(link.entry.data()));
+      Configuration next = ConfigurationFormat.decode(link.entry.data());
+      Predicate<NodeId> rejoins = node -> next.rejoinsOf(node) > members().rejoinsOf(node);
+      lostDisks.removeIf(rejoins);
+      formerDisks.keySet().removeIf(rejoins);
+      history.follow(next);
     }
   }
 
   private boolean isDurable(NodeId node, EntryId id) {
-    return lostDisks.getOrDefault(node, disk(node)).holds(id);
+    return (!lostDisks.contains(node) && disk(node).holds(id))
+        || formerDisks.getOrDefault(node, List.of()).stream().anyMatch(it -> it.holds(id));
   }
 
   /// State Machine Safety: all nodes apply the same command at an index, with the same reply and

@@ -56,6 +56,18 @@ public sealed interface Action {
   /// A disk is replaced by an empty one, and the node restarts under its old id.
   record LoseDisk(NodeId node) implements OnNode {}
 
+  /// A disk is copied for a later [RollBack].
+  record CopyDisk(NodeId node) implements OnNode {}
+
+  /// A node restarts with the copy of its disk.
+  record RollBack(NodeId node) implements OnNode {}
+
+  /// A node with an empty or rolled-back disk restarts with `--rejoin`.
+  record Rejoin(NodeId node) implements OnNode {}
+
+  /// A second cluster runs for a while, and has this node's address for one of its own.
+  record Neighbour(NodeId node, boolean isClone) implements OnNode {}
+
   /// A disk gets a fault.
   record Disk(NodeId node, DiskFault fault) implements OnNode {}
 
@@ -120,7 +132,7 @@ public sealed interface Action {
       case Change _ -> FaultConfig.CHANGES;
       case Join _ -> FaultConfig.JOINS;
       case Move _ -> FaultConfig.MOVES;
-      case LoseDisk _ -> FaultConfig.LOST_DISKS;
+      case LoseDisk _, CopyDisk _, RollBack _, Rejoin _, Neighbour _ -> FaultConfig.LOST_DISKS;
       case Disk(_, DiskFault.Full _), Disk(_, DiskFault.FullInSnapshot _), Memory _ ->
           FaultConfig.FULL_DISKS;
       case Disk(_, DiskFault.Crash _) -> FaultConfig.CRASHES;
@@ -158,6 +170,11 @@ public sealed interface Action {
       case Join(NodeId node) -> "join " + node;
       case Move(NodeId node) -> "move " + node;
       case LoseDisk(NodeId node) -> "lose-disk " + node;
+      case CopyDisk(NodeId node) -> "copy-disk " + node;
+      case RollBack(NodeId node) -> "roll-back " + node;
+      case Rejoin(NodeId node) -> "rejoin " + node;
+      case Neighbour(NodeId node, boolean isClone) ->
+          "neighbour " + node + (isClone ? " clone" : " foreign");
       case Disk(NodeId node, DiskFault fault) -> "disk " + node + " " + line(fault);
       case Memory(NodeId node, int percent) -> "memory " + node + " " + percent;
       case Ask(int client, int number, Request request) ->

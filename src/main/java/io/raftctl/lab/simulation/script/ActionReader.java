@@ -26,6 +26,13 @@ public final class ActionReader {
         "W (full N( writing| receiving)?|room|(crash|fail) (?!0+$)N|hang( W)?)"),
     MEMORY("memory NODE PERCENT", "Set the part of the heap that is in use", "W N"),
     LOSE_DISK("lose-disk NODE", "Restart a node with an empty disk", "W"),
+    COPY_DISK("copy-disk NODE", "Copy a disk for a later roll-back", "W"),
+    ROLL_BACK("roll-back NODE", "Restart a node with the copy of its disk", "W"),
+    REJOIN("rejoin NODE", "Restart a node with --rejoin", "W"),
+    NEIGHBOUR(
+        "neighbour NODE foreign|clone",
+        "Give a node's address to a second cluster",
+        "W (foreign|clone)"),
     HAND_OVER("hand-over NODE [NODE]", "Ask a leader to transfer the leadership", "W( W)?"),
     CHANGE(
         "change NODE [voters NODE…] [learners NODE…]",
@@ -90,6 +97,10 @@ public final class ActionReader {
       case DISK -> new Action.Disk(new NodeId(first), diskFault(words));
       case MEMORY -> new Action.Memory(new NodeId(first), Integer.parseInt(last));
       case LOSE_DISK -> new Action.LoseDisk(new NodeId(first));
+      case COPY_DISK -> new Action.CopyDisk(new NodeId(first));
+      case ROLL_BACK -> new Action.RollBack(new NodeId(first));
+      case REJOIN -> new Action.Rejoin(new NodeId(first));
+      case NEIGHBOUR -> new Action.Neighbour(new NodeId(first), last.equals("clone"));
       case HAND_OVER ->
           new Action.HandOver(new NodeId(first), words.size() == 1 ? null : new NodeId(last));
       case CHANGE -> change(words);

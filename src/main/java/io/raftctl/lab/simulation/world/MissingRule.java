@@ -104,8 +104,7 @@ final class MissingRule implements InjectedBug {
         leader.id(),
         "node %s let node %s commit up to entry %d, although their logs matched only up to entry %d"
             .formatted(leader.id(), to, commit, previous));
-    return new Message.Heartbeat(
-        leader.id(), to, heartbeat.term(), heartbeat.round(), leader.commitIndex());
+    return new Message.Heartbeat(leader.id(), to, heartbeat.term(), heartbeat.round(), commit);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.NodeInvariants;
 import io.raftctl.lab.simulation.invariants.ObservedStore;
 import io.raftctl.lab.simulation.invariants.TurnWork;
+import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Applier;
@@ -37,12 +38,17 @@ import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
+import io.raftctl.service.peers.Peering;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.transport.Greeting;
+import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RoundTrips;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -53,6 +59,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGenerator.SplittableGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A simulated node from one start to its next crash: the production code of loop and storage, and
 /// substitutes for its threads.
@@ -86,7 +93,10 @@ public final class NodeRun implements AutoCloseable {
   private final TurnCoverage turnCoverage;
   private final TurnWork work;
 
-  private final KnownAddresses addresses;
+  private final SimulatedConnections connections;
+
+  /// The members after the last turn.
+  private Configuration members;
 
   /// The snapshots that were compared with those of the other nodes.
   private List<Snapshot> held = List.of();
@@ -122,7 +132,7 @@ public final class NodeRun implements AutoCloseable {
     this.id = node.id();
     this.world = node.world();
     this.random = node.random();
-    addresses = new KnownAddresses(node);
+    connections = new SimulatedConnections(node, this);
     served = new ObservedNode(node, this);
     pending = served.pending();
     RaftConfig config = config();
@@ -154,6 +164,7 @@ public final class NodeRun implements AutoCloseable {
     Rules rules = world.injectedBug().rules(id);
     Raft raft =
         new Raft(config, hardState, store, storage.held(), applied.members(), ofCore, rules);
+    node.commandLine().requireFit(raft, node.storage().toString());
     boolean isExternal = world.config().core().appliesAsync();
     Applier applier =
         isExternal
@@ -180,7 +191,7 @@ public final class NodeRun implements AutoCloseable {
     ticks = new Ticks(1_000 * node.tickMicros(), 1_000 * begun);
     leaseClock = new LeaseClock(node.clock(), 1_000 * node.tickMicros());
     distances = new PeerDistances(config, Duration.ofNanos(1_000 * node.tickMicros()), notes);
-    addresses.follow(raft.members());
+    members = raft.members();
     // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
     Duration tick = Duration.ofNanos(1_000 * NodeConfig.TICK_MICROS);
     served.begin(
@@ -196,6 +207,8 @@ public final class NodeRun implements AutoCloseable {
             () -> Duration.ZERO),
         NodeStatus.of(loop, null));
     services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
+    peering().known().connect(connections);
+    peering().known().follow(members);
   }
 
   public boolean hasInput() {
@@ -223,17 +236,47 @@ public final class NodeRun implements AutoCloseable {
     return new RaftConfig(
         id,
         node.incarnation(),
-        world.voters().contains(id) ? world.voters() : List.of(),
+        world.voters().contains(id)
+            ? List.copyOf(node.commandLine().members().keySet())
+            : List.of(),
         electionTicks,
         1 + electionTicks / 8,
         world.config().core().features(),
         world.config().core().limits(),
         node.formats(),
-        null);
+        null,
+        node.directory().mayRejoin());
   }
 
-  KnownAddresses addresses() {
-    return addresses;
+  SimulatedConnections connections() {
+    return connections;
+  }
+
+  Peering peering() {
+    return services.peering();
+  }
+
+  /// Nodes of an earlier release send no identity, and neither do those that follow only the paper.
+  Greeting greeting() {
+    Greeting full = peering().greeting();
+    return node.formats() == FormatVersion.FIRST
+        ? new Greeting(
+            full.cluster(), id, full.address(), node.incarnation(), full.formats(), 0, null)
+        : full;
+  }
+
+  /// Why this node does not take a sender's messages, or null. The nodes of the paper take all.
+  @Nullable PeerRefusal refusal(SimulatedNode sender, Greeting greeting, NodeId to) {
+    PeerRefusal refusal = peering().admission().refusal(greeting, to.value(), null);
+    if (refusal == null && sender.world() != world) {
+      boolean hasHistory = greeting.identity() != null && !greeting.identity().records().isEmpty();
+      Violation.unless(
+          !hasHistory || members.incarnations().isEmpty(),
+          "identity: node %s admits node %s of another history",
+          id,
+          sender.id());
+    }
+    return world.config().core().keepsBooks() ? refusal : null;
   }
 
   private void send(List<Message> messages) {
@@ -242,20 +285,15 @@ public final class NodeRun implements AutoCloseable {
       node.disk().sent(loop.raft(), messages);
     }
     for (Message message : messages) {
-      Address address = addresses.of(message.to());
+      Address address = connections.of(message.to());
       if (address != null) {
-        world.send(node, message, address);
+        world.send(node, greeting(), message, address);
       }
     }
   }
 
-  /// Receives a message, which contains the address of its sender.
-  public void arrive(Packet packet) {
-    addresses.learn(packet.message().from(), packet.sender());
-    if (packet.message() instanceof Message.TermReply reply) {
-      reply.addresses().forEach((node, at) -> addresses.learnIfUnknown(node, Address.parse(at)));
-    }
-    arrive(new Input.Received(packet.message(), packet.incarnation(), packet.formats()));
+  void arrive(Packet packet) {
+    peering().receive(packet.greeting().with(packet.message()));
   }
 
   private Applier asyncApplier(
@@ -382,10 +420,15 @@ public final class NodeRun implements AutoCloseable {
       held = storage.held();
       held.forEach(snapshot -> world.safety().holds(id, node.identified(snapshot)));
     }
-    addresses.follow(raft.members());
+
     node.turned(loop);
     // A scenario about consensus must show no reads that nobody has sent.
     served.turned(NodeStatus.of(loop, null), world.isStoreUsed());
+    if (!members.equals(raft.members())) {
+      members = raft.members();
+      peering().known().follow(members);
+      world.greetingChanged(id);
+    }
     node.saveAccess(served.hasCaughtUpOnce() ? served.access() : node.accessCopy());
     if (raft.term() != term || raft.role() != role) {
       world.note(id, id + " is " + raft.role() + " of term " + raft.term());
@@ -529,6 +572,7 @@ public final class NodeRun implements AutoCloseable {
     planWaking();
     introduceAgain();
     services.begin();
+    world.greetingChanged(id);
     if (loop.snapshots().values().options().smallBytesMax() < ValueOptions.SMALL_BYTES_MAX) {
       defragmentLater();
     }
@@ -551,7 +595,7 @@ public final class NodeRun implements AutoCloseable {
   }
 
   private void introduceAgain() {
-    addresses.introduce();
+    connections.greetAll();
     int ticks = Math.max(INTRODUCTION_TICKS, world.config().core().electionTicks());
     plan(ticks * node.tickMicros(), this::introduceAgain);
   }

@@ -16,12 +16,15 @@ import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.Peers;
+import io.raftctl.service.peers.PeerAdmission;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.Link;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// the leader crashes, the request gets no answer until its time is over.
 final class SimulatedLeaderLink implements LeaderLink, Peers {
   private static final long REQUEST_BYTES = 1 << 10;
+  private static final Duration INTRODUCTION_MAX = Duration.ofSeconds(5);
 
   private final World world;
   private final SimulatedNode node;
@@ -94,15 +98,50 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
 
   @Override
   public CompletableFuture<?> changeMembers(NodeId leader, MemberRequest change, long incarnation) {
-    Address address = node.addressOf(leader);
-    SimulatedNode there = address == null ? null : world.at(address);
-    NodeRun asked = there == null ? null : there.run();
+    NodeRun asked = reach(node.addressOf(leader));
     return asked == null ? unreachable() : asked.services().register(change, incarnation, true);
+  }
+
+  @Override
+  public CompletableFuture<?> introduce(Address member, Address own, long incarnation) {
+    NodeRun asked = reach(member);
+    if (asked == null) {
+      return unreachable();
+    }
+    Map<String, String> added = Map.of(node.id().value(), own.toString());
+    MemberRequest request = MemberRequest.of(added, List.of(), List.of(), true).sentByTheNodes();
+    CompletableFuture<?> answer = asked.services().register(request, node.incarnation(), false);
+    var _ =
+        answer.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                world.after(0, () -> SimulatedServices.problem(failure));
+              }
+            });
+    run.services()
+        .after(
+            INTRODUCTION_MAX,
+            () -> answer.completeExceptionally(new RequestException(EtcdError.CONNECTION_LOST)));
+    return answer;
+  }
+
+  /// The node that takes this node's requests at an address, or null.
+  private @Nullable NodeRun reach(@Nullable Address address) {
+    SimulatedNode machine = address == null ? null : world.route(node, address);
+    NodeRun there = machine == null ? null : machine.run();
+    try {
+      if (there != null) {
+        PeerAdmission.requireSameHistory(there.served, run.loop.identity().cluster());
+      }
+      return there;
+    } catch (RequestException refusal) {
+      return null;
+    }
   }
 
   <A> CompletableFuture<A> send(
       Forwarding to, BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request) {
-    NodeRun leader = world.node(to.leader()).run();
+    NodeRun leader = reach(world.node(to.leader()).address());
     if (leader == null) {
       return unreachable();
     }

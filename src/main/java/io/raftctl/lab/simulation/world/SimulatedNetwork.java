@@ -6,6 +6,7 @@ import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.time.Schedule;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.Greeting;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,15 +21,13 @@ import java.util.random.RandomGenerator;
 public final class SimulatedNetwork {
   /// A message with its addresses.
   ///
-  /// @param incarnation the incarnation of the sender
-  /// @param formats the newest version of the shared formats that the sender understands
-  /// @param sender the address of the sender, as the sender states it
+  /// @param formats the version of the formats that the sender's log uses
   /// @param receiver the address of the receiver; a node that has moved since does not get the
   ///   message
   public record Packet(
-      Message message, long incarnation, int formats, Address sender, Address receiver) {
+      Message message, SimulatedNode sender, Greeting greeting, int formats, Address receiver) {
     Packet with(Message other) {
-      return new Packet(other, incarnation, formats, sender, receiver);
+      return new Packet(other, sender, greeting, formats, receiver);
     }
   }
 

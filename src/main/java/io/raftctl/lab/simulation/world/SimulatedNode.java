@@ -27,6 +27,7 @@ import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.peers.PeerSettings;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -41,7 +42,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -72,7 +76,15 @@ public final class SimulatedNode {
   /// is replaced at the next start.
   private int formats;
 
-  private boolean lostDisk;
+  private final DirectoryMistakes directory;
+
+  /// The nodes in `--peers`; null for the usual ones.
+  private @Nullable SortedMap<NodeId, Address> peers;
+
+  /// The addresses in `--join`. A running node sees their changes.
+  private final List<Address> join = new CopyOnWriteArrayList<>();
+
+  private long process;
   private final MachineFailure failure;
 
   private Address address;
@@ -109,10 +121,12 @@ public final class SimulatedNode {
     this.world = world;
     this.random = random;
     this.clock = new MachineClock(world);
-    this.address = new Address("node-" + id, 1);
+    this.address = world.firstAddress(id);
+    this.directory = new DirectoryMistakes(this, world, id);
     this.disk = world.config().disks().empty(id, random);
     this.trouble = new DiskTrouble(id, world, disk);
     long drawn = NodeIncarnation.draw(random);
+    this.process = drawn;
     boolean keepsBooks = world.config().core().keepsBooks();
     this.incarnation =
         keepsBooks ? world.injectedBug().incarnation(drawn) : NodeIncarnation.UNKNOWN;
@@ -273,7 +287,7 @@ public final class SimulatedNode {
   public boolean takesEntries() {
     Raft raft = raft();
     return raft != null
-        && !lostDisk
+        && !lostDisk()
         && raft.awaitedTerms() == null
         && !raft.isShortOfRoom()
         && trouble.hangsForMicros() == 0;
@@ -302,7 +316,7 @@ public final class SimulatedNode {
     if (node.equals(id)) {
       return address;
     }
-    return run == null ? null : run.addresses().ofMembers().get(node);
+    return run == null ? null : run.peering().known().members().get(node);
   }
 
   /// The running node, or null.
@@ -320,7 +334,7 @@ public final class SimulatedNode {
 
   /// Starts the node from its disk. It may crash during the start.
   public void start() {
-    if (run != null || failure == MachineFailure.NEVER_UP) {
+    if (run != null || directory.isOutdated() || failure == MachineFailure.NEVER_UP) {
       return;
     }
     try {
@@ -402,19 +416,60 @@ public final class SimulatedNode {
     }
   }
 
-  /// Replaces the disk by an empty one, and restarts the node under its old id.
-  public void loseDisk() {
+  /// Ends the process, and leaves the disk as it is.
+  public void stop() {
+    end(disk::kill);
+  }
+
+  /// Stops the node, and installs the newest release.
+  void upgrade() {
+    formats = FormatVersion.NEWEST;
+    if (running()) {
+      world.note(id, id + " is upgraded");
+      stop();
+    }
+  }
+
+  /// Gives the stopped node another disk.
+  void mount(SimulatedDisk other, long itsIncarnation) {
     accessCopy = AccessTable.EMPTY;
-    crash();
-    disk = world.config().disks().empty(id, random);
+    disk = other;
     trouble.replaced(disk);
-    incarnation = world.injectedBug().incarnation(NodeIncarnation.draw(random));
-    lostDisk = true;
+    incarnation = itsIncarnation;
     forgot = false;
-    world.note(id, id + " has lost its disk");
-    world.safety().lostDisk(id);
-    world.coverage().reach(Mark.DISK_LOST);
-    start();
+  }
+
+  public DirectoryMistakes directory() {
+    return directory;
+  }
+
+  void setPeers(SortedMap<NodeId, Address> others) {
+    peers = others;
+  }
+
+  public void joinThrough(List<Address> addresses) {
+    join.clear();
+    join.addAll(addresses);
+  }
+
+  /// The options with which the node starts.
+  PeerSettings commandLine() {
+    boolean isFounder = world.voters().contains(id);
+    SortedMap<NodeId, Address> members = new TreeMap<>();
+    if (isFounder) {
+      members.putAll(peers == null ? world.settings() : peers);
+    }
+    members.put(id, address);
+    return new PeerSettings(CLUSTER, id, members, isFounder ? List.of() : join, false);
+  }
+
+  /// The same, with the addresses that a founder gets when it has moved.
+  PeerSettings peerSettings() {
+    return new PeerSettings(CLUSTER, id, commandLine().members(), join, false);
+  }
+
+  long nextProcess() {
+    return ++process;
   }
 
   /// Crashes the node, and creates another cluster from its disk.
@@ -435,7 +490,7 @@ public final class SimulatedNode {
   }
 
   public boolean lostDisk() {
-    return lostDisk;
+    return !directory.isIntact();
   }
 
   /// The node has started with this hard state.
@@ -462,6 +517,7 @@ public final class SimulatedNode {
     world.coverage().reach(Mark.ENTRY_REPAIRED, raft.repaired() - repairsSeen);
     repairsSeen = raft.repaired();
     trouble.turned(raft);
+    directory.turned();
     countWork(loop.snapshots().values());
     if (wasDiskFull != loop.isDiskFull()) {
       world.note(id, id + (wasDiskFull ? " has disk space again" : " is short of disk space"));

@@ -33,6 +33,7 @@ import io.raftctl.service.admin.UserService;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
+import io.raftctl.service.peers.Peering;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.StoreUpkeep;
@@ -44,7 +45,6 @@ import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -79,13 +79,22 @@ public final class SimulatedServices implements Background {
 
   private final BudgetUse budgetUse;
   private final TokenService tokens;
+  private final Peering peering;
 
   /// @param keys null if the state machine is an external program
   SimulatedServices(SimulatedNode node, NodeRun run, @Nullable KeyValueStore keys) {
     this.node = node;
     this.run = run;
     Node served = run.served;
-    SortedMap<NodeId, Address> members = run.addresses().ofMembers();
+    peering =
+        new Peering(
+            node.peerSettings(),
+            served,
+            node.nextProcess(),
+            node.formats(),
+            this,
+            line -> node.world().note(node.id(), node.id() + ": " + line));
+    SortedMap<NodeId, Address> members = peering.known().members();
     Admission admission =
         new Admission(
             served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.DEFAULT_BYTES_MAX);
@@ -110,12 +119,22 @@ public final class SimulatedServices implements Background {
     return budgetUse;
   }
 
+  Peering peering() {
+    return peering;
+  }
+
   public TokenService tokens() {
     return tokens;
   }
 
   /// Starts the node's own work, such as ending expired leases.
   void begin() {
+    peering.begin(Math.max(1, node.incarnation())); // The nodes of the paper have none.
+    peering.start(link, node.address());
+    var _ =
+        peering
+            .expulsion()
+            .thenAccept(reason -> run.plan(0, () -> node.directory().expelled(reason)));
     if (store != null) {
       store.start(new Retention.Unlimited(), PROGRESS_INTERVAL);
       store.startRepairs(line -> node.world().note(node.id(), node.id() + ": " + line));
@@ -175,10 +194,10 @@ public final class SimulatedServices implements Background {
   /// Takes the request of a node that joins or has moved.
   public CompletableFuture<?> register(
       MemberRequest request, long incarnation, boolean isPassedOn) {
-    SortedMap<NodeId, Address> addresses = new TreeMap<>(run.addresses().ofMembers());
-    addresses.put(node.id(), node.address());
+
     MemberService members =
-        new MemberService("", run.served, addresses, link, run.addresses()::learn, this);
+        new MemberService(
+            "", run.served, peering.known().members(), link, peering.admission()::introduced, this);
     return start(
         () ->
             members

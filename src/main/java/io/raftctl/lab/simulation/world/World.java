@@ -20,6 +20,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
+import io.raftctl.transport.Greeting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +46,15 @@ public final class World {
   private final WorldConfig config;
   private final RunObservers observers;
   private final InjectedBug injectedBug;
-  private final Schedule schedule = new Schedule();
+  private final Schedule schedule;
+
+  /// The beginning of the host names.
+  private final String hosts;
+
+  /// This world, and all that share its time.
+  private final List<World> neighbours;
+
+  private Routes routes = (_, address) -> at(address);
   private final Trace trace;
   private final List<NodeId> ids = new ArrayList<>();
   private final TreeMap<NodeId, Address> settings = new TreeMap<>();
@@ -61,7 +70,27 @@ public final class World {
   private boolean isStoreUsed;
   private boolean keepsHistory;
 
+  /// Decides which machine a node reaches at an address. It may belong to another world.
+  @FunctionalInterface
+  interface Routes {
+    @Nullable SimulatedNode find(SimulatedNode from, Address address);
+  }
+
   public World(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
+    this(seed, config, observers, injectedBug, "node-", null);
+  }
+
+  private World(
+      long seed,
+      WorldConfig config,
+      RunObservers observers,
+      InjectedBug injectedBug,
+      String hosts,
+      @Nullable World first) {
+    this.hosts = hosts;
+    this.schedule = first == null ? new Schedule() : first.schedule;
+    this.neighbours = first == null ? new ArrayList<>() : first.neighbours;
+    neighbours.add(this);
     this.config = config;
     this.observers = observers;
     this.injectedBug = injectedBug.in(this);
@@ -80,6 +109,37 @@ public final class World {
     machines.stream()
         .filter(it -> it.failure() == MachineFailure.STARVED)
         .forEach(it -> network.loseBulkTo(it.id()));
+  }
+
+  /// Creates another cluster with the same ids and the same time. It has its own invariants, and
+  /// its nodes meet those of this world only through [#reroute].
+  World neighbour(long seed, String itsHosts) {
+    World other = new World(seed, config, RunObservers.none(), InjectedBug.NONE, itsHosts, this);
+    other.nextSession = nextSession;
+    other.machines.forEach(SimulatedNode::upgrade);
+    return other;
+  }
+
+  boolean hasNeighbour() {
+    return neighbours.size() > 1;
+  }
+
+  void reroute(Routes changed) {
+    routes = changed;
+  }
+
+  @Nullable SimulatedNode route(SimulatedNode from, Address address) {
+    return routes.find(from, address);
+  }
+
+  Address firstAddress(NodeId node) {
+    return new Address(hosts + node, 1);
+  }
+
+  /// A node has started, ended or changed its identity, which its peers notice on their
+  /// connections.
+  void greetingChanged(NodeId node) {
+    neighbours.stream().flatMap(World::runs).forEach(run -> run.connections().probe(node));
   }
 
   public SimulatedNetwork network() {
@@ -164,37 +224,28 @@ public final class World {
 
   /// A node that has moved meanwhile does not get the message.
   private void deliver(Packet packet) {
-    SimulatedNode node = nodes.get(packet.message().to());
-    if (node != null && node.address().equals(packet.receiver())) {
-      NodeRun run = node.run();
-      if (run == null) {
-        observers.events().loses(nowMicros(), packet.message());
-      } else {
-        trace.keep(node.id().value(), new MessageText(Way.RECEIVES, packet.message()));
-        observers.events().receives(nowMicros(), packet.message());
-        run.arrive(packet.with(injectedBug.received(packet.message())));
-      }
+    SimulatedNode node = route(packet.sender(), packet.receiver());
+    if (node == null) {
+      return;
+    }
+    if (node.running() && node.formats() < packet.formats()) {
+      node.upgrade(); // The others have founded the cluster without it.
+      node.start();
+    }
+    NodeRun run = node.run();
+    Message message = packet.message();
+    if (run == null || run.refusal(packet.sender(), packet.greeting(), message.to()) != null) {
+      observers.events().loses(nowMicros(), message);
+    } else {
+      trace.keep(node.id().value(), new MessageText(Way.RECEIVES, message));
+      observers.events().receives(nowMicros(), message);
+      run.arrive(packet.with(injectedBug.received(message)));
     }
   }
 
   private void lost(Message message) {
     trace.show(message.from().value(), () -> new MessageText(Way.LOSES, message));
     observers.events().loses(nowMicros(), message);
-  }
-
-  /// Tells a node the address of another one. If the nodes are far apart, the answer also measures
-  /// the distance.
-  private void introduce(SimulatedNode from, Address at, NodeId to, Address there, long sent) {
-    SimulatedNode node = nodes.get(to);
-    if (node != null && node.address().equals(there)) {
-      NodeRun run = node.run();
-      if (run != null) {
-        run.addresses().learn(from.id(), at);
-      }
-      if (config.links().areLong()) {
-        network.carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
-      }
-    }
   }
 
   private static void measured(SimulatedNode node, NodeId peer, long micros) {
@@ -225,10 +276,12 @@ public final class World {
 
   /// The machine with this address, or null.
   public @Nullable SimulatedNode at(Address address) {
-    return machines.stream()
-        .filter(node -> node.address().equals(address))
-        .findFirst()
-        .orElse(null);
+    for (SimulatedNode node : machines) { // No stream, because each message needs this.
+      if (node.address().equals(address)) {
+        return node;
+      }
+    }
+    return null;
   }
 
   public CancelledWrites cancelledWrites() {
@@ -272,6 +325,7 @@ public final class World {
 
   /// Tells the observers that a node is down.
   public void ended(NodeId node) {
+    greetingChanged(node);
     states.ended(node);
     observers.events().crashes(nowMicros(), node);
   }
@@ -290,7 +344,7 @@ public final class World {
   }
 
   /// Sends a message over the network.
-  public void send(SimulatedNode from, Message intended, Address to) {
+  public void send(SimulatedNode from, Greeting greeting, Message intended, Address to) {
     Message message = injectedBug.sent(intended);
     if (message == null) {
       return;
@@ -299,7 +353,7 @@ public final class World {
     trace.mix(message.hashCode());
     trace.keep(message.from().value(), new MessageText(Way.SENDS, message));
     observers.events().sends(nowMicros(), message);
-    network.send(new Packet(message, from.incarnation(), from.formats(), from.address(), to));
+    network.send(new Packet(message, from, greeting, from.members().formats(), to));
   }
 
   /// Whether others could commit the entries of this leader: a majority without it runs on disks
@@ -334,11 +388,16 @@ public final class World {
         && machines.stream().allMatch(node -> node.remembers() && !node.lostDisk());
   }
 
-  /// Sends the address of `from` to the node `to`, if that node has the address `there`.
-  public void introduce(SimulatedNode from, NodeId to, Address there) {
-    Address at = from.address();
+  /// Measures the distance to the node `to`, if the nodes are far apart.
+  void measure(SimulatedNode from, NodeId to, Address there) {
     long sent = nowMicros();
-    network.carry(from.id(), to, () -> introduce(from, at, to, there, sent), () -> {});
+    Runnable answer =
+        () -> {
+          if (config.links().areLong() && route(from, there) != null) {
+            network.carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
+          }
+        };
+    network.carry(from.id(), to, answer, () -> {});
   }
 
   /// Whether a node may lose all snapshots that reach the beginning of its log, because other nodes

@@ -50,7 +50,8 @@ class CoverageTest {
         new Input.Received(
             new Message.Heartbeat(new NodeId("1"), new NodeId("2"), 1, 1, 0),
             1,
-            FormatVersion.NEWEST);
+            FormatVersion.NEWEST,
+            null);
 
     assertThat(TurnCoverage.typeOf(List.of(clock, tick, tick))).isEqualTo("Tick");
     assertThat(TurnCoverage.typeOf(List.of(clock, beat))).isEqualTo("Heartbeat");

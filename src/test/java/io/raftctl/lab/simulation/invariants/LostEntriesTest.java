@@ -9,6 +9,7 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.storage.DataDirectory;
@@ -176,7 +177,9 @@ class LostEntriesTest {
                 new TreeSet<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                FormatVersion.FIRST));
+                FormatVersion.FIRST,
+                ClusterIdentity.NONE,
+                new TreeMap<>()));
     assertThat(isBlockedByLoss(safety.members())).isTrue();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import java.util.SortedMap;
@@ -34,7 +35,9 @@ class MemberHistoryTest {
         new TreeSet<>(),
         new TreeMap<>(),
         new TreeMap<>(),
-        FormatVersion.FIRST);
+        FormatVersion.FIRST,
+        ClusterIdentity.NONE,
+        new TreeMap<>());
   }
 
   /// Voters 1 to 3; node 4 joins, at an address.
@@ -49,7 +52,9 @@ class MemberHistoryTest {
         nodes("4"),
         addresses,
         new TreeMap<>(),
-        FormatVersion.FIRST);
+        FormatVersion.FIRST,
+        ClusterIdentity.NONE,
+        new TreeMap<>());
   }
 
   @ParameterizedTest(name = "{0}+{1} to {2}+{3}")
@@ -101,7 +106,9 @@ class MemberHistoryTest {
             new TreeSet<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            FormatVersion.FIRST));
+            FormatVersion.FIRST,
+            ClusterIdentity.NONE,
+            new TreeMap<>()));
     assertThat(other.marks())
         .containsExactly(Mark.MEMBERS_CHANGED, Mark.MEMBERS_CHANGED, Mark.JOINER_DISMISSED);
   }

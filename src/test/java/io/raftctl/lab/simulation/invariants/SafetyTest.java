@@ -270,7 +270,8 @@ class SafetyTest {
             RaftConfig.Features.PAPER,
             RaftConfig.Limits.DEFAULT,
             FormatVersion.NEWEST,
-            null);
+            null,
+            false);
     LogStore log = emptyLog(id);
     Raft raft =
         new Raft(

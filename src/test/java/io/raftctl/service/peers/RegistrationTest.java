@@ -1,4 +1,4 @@
-package io.raftctl.server.members;
+package io.raftctl.service.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,7 +77,11 @@ class RegistrationTest {
     AtomicInteger reads = new AtomicInteger();
     server.node.beforeStatus =
         () -> {
-          if (Thread.currentThread().getName().equals("introduction")) {
+          if (StackWalker.getInstance()
+              .walk(
+                  frames ->
+                      frames.anyMatch(
+                          it -> it.getClassName().equals(Registration.class.getName())))) {
             reads.incrementAndGet();
           }
         };

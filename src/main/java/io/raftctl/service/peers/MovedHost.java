@@ -1,9 +1,11 @@
-package io.raftctl.server.members;
+package io.raftctl.service.peers;
 
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
-import io.raftctl.server.grpc.PeerAdmin;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.Peers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Detects that the address of this node in `--peers` is out of date, and tells the other nodes the
@@ -16,21 +18,24 @@ final class MovedHost {
   /// `--peers` is out of date if other nodes answer this many requests in a row and none connects.
   private static final int ANSWERS = 8;
 
-  private final ServedNode served;
-  private final PeerAdmin peers;
+  private final NodeId self;
+  private final Peers peers;
   private final KnownMembers knownMembers;
   private final Address listening;
   private final Consumer<String> log;
   private int answers;
 
+  /// The requests for the status of the other nodes that are not evaluated yet.
+  private final List<CompletableFuture<Peers.StatusAnswer>> requests = new ArrayList<>();
+
   /// @param listening the address on which this node listens
   MovedHost(
-      ServedNode served,
-      PeerAdmin peers,
+      NodeId self,
+      Peers peers,
       KnownMembers knownMembers,
       Address listening,
       Consumer<String> log) {
-    this.served = served;
+    this.self = self;
     this.peers = peers;
     this.knownMembers = knownMembers;
     this.listening = listening;
@@ -47,19 +52,29 @@ final class MovedHost {
         : !own.isSameAs(listening) && recorded.isSameAs(listening);
   }
 
-  /// Called at intervals while this node knows no leader. Waits for the answer of another node.
+  /// Called at intervals while this node knows no leader.
   void look() {
     Address reported = knownMembers.own();
     if (answers >= ANSWERS || knownMembers.wasReached() || reported.isSameAs(listening)) {
       return;
     }
-    answers = isAnswered() ? answers + 1 : 0;
-    if (answers < ANSWERS || knownMembers.wasReached()) {
+    if (isAnswered()) {
+      answers++;
+    } else if (requests.stream().allMatch(CompletableFuture::isDone)) {
+      answers = 0;
+    } else {
+      return;
+    }
+    requests.clear();
+    if (answers < ANSWERS) {
+      knownMembers.members().keySet().stream()
+          .filter(node -> !node.equals(self))
+          .map(peers::status)
+          .forEach(requests::add);
       return;
     }
     String missed =
-        "no other node reaches node %s at %s, its address in --peers; "
-            .formatted(served.id(), reported);
+        "no other node reaches node %s at %s, its address in --peers; ".formatted(self, reported);
     if (listening.isAnyHost()) {
       log.accept(missed + "correct that address, or name the right one with --listen");
     } else {
@@ -69,11 +84,6 @@ final class MovedHost {
   }
 
   private boolean isAnswered() {
-    for (NodeId node : served.members().keySet()) {
-      if (!node.equals(served.id()) && peers.status(node).join().report() != null) {
-        return true;
-      }
-    }
-    return false;
+    return requests.stream().anyMatch(it -> it.isDone() && it.join().report() != null);
   }
 }

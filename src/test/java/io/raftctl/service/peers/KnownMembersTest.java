@@ -1,4 +1,4 @@
-package io.raftctl.server.members;
+package io.raftctl.service.peers;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,7 @@ import io.raftctl.proto.v1.ChangeMembersRequest;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.TestServer;
@@ -69,7 +70,9 @@ class KnownMembersTest {
         new TreeSet<>(),
         new TreeMap<>(Map.of(ONE, one.toString())),
         new TreeMap<>(),
-        FormatVersion.FIRST);
+        FormatVersion.FIRST,
+        ClusterIdentity.NONE,
+        new TreeMap<>());
   }
 
   /// In a cluster of two, the new address is committed only after node 4 has answered.
@@ -93,7 +96,7 @@ class KnownMembersTest {
   void silentMovedNodeIsFound() throws Exception {
     leader = new TestServer(TestServer.settings("1", Map.of("4", nobodyThere())));
     follower = new TestServer(TestServer.settings("4", Map.of("1", leader.address())));
-    follower.begins(7);
+
     Message beat = new Message.Heartbeat(ONE, FOUR, 1, 1, 0);
     Await.until(
         "the silent node is reached",
@@ -119,12 +122,13 @@ class KnownMembersTest {
             .setVote(true)
             .build();
     ManagedChannel channel = leader.channel();
-    assertThatThrownBy(() -> AdminGrpc.newBlockingStub(channel).changeMembers(request))
-        .isInstanceOf(StatusRuntimeException.class);
+
     Message question = new Message.RequestPreVote(ONE, FOUR, 1, EntryId.NONE);
     Await.until(
         "node 4 is asked for its vote",
         () -> {
+          assertThatThrownBy(() -> AdminGrpc.newBlockingStub(channel).changeMembers(request))
+              .isInstanceOf(StatusRuntimeException.class);
           leader.send(question);
           return follower.node.received.contains(question);
         });

@@ -1,4 +1,4 @@
-package io.raftctl.server.members;
+package io.raftctl.service.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

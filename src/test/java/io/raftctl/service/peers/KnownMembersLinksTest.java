@@ -1,19 +1,22 @@
-package io.raftctl.server.members;
+package io.raftctl.service.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.TestServer;
 import io.raftctl.service.packets.PacketFilter.Peer;
+import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.GrpcTransport;
 import io.raftctl.transport.grpc.IoThread;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,16 +40,17 @@ class KnownMembersLinksTest {
   void meetTwo() {
     NodeSettings settings = TestServer.settings("1", Map.of("2", at("two", 1)));
 
-    knownMembers = new KnownMembers(settings, node);
+    knownMembers =
+        new KnownMembers(new PeerSettings("test", ONE, settings.members(), List.of(), false), node);
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender("test", ONE, at("one", 1), null),
+            new GrpcTransport.Sender(() -> Greetings.of(ONE, at("one", 1)), null),
             io,
             new LinkFaults(ONE),
             new MessageCounts(),
             _ -> {},
             line -> {},
-            reason -> {});
+            (_, _) -> {});
     knownMembers.connect(transport);
     node.role = "follower";
     node.members = Configuration.of(Set.of(ONE, TWO));
@@ -83,7 +87,9 @@ class KnownMembersLinksTest {
             none,
             addresses,
             new TreeMap<>(),
-            FormatVersion.FIRST));
+            FormatVersion.FIRST,
+            ClusterIdentity.NONE,
+            new TreeMap<>()));
     assertThat(knownMembers.links())
         .containsExactly(
             new Peer(TWO, at("moved", 2), true), new Peer(THREE, at("three", 3), true));
@@ -91,8 +97,8 @@ class KnownMembersLinksTest {
 
   @Test
   void linksUseReportedAddresses() {
-    assertThat(knownMembers.refusal(TWO, 1, at("moved", 2), null)).isNull();
-    assertThat(knownMembers.refusal(THREE, 1, at("three", 3), null)).isNull();
+    knownMembers.answerAt(TWO, at("moved", 2));
+    knownMembers.answerAt(THREE, at("three", 3));
     assertThat(knownMembers.links())
         .containsExactly(
             new Peer(TWO, at("two", 1), true),
@@ -102,8 +108,8 @@ class KnownMembersLinksTest {
 
   @Test
   void nodeAtItsKnownAddressIsListedOnce() {
-    assertThat(knownMembers.refusal(TWO, 1, at("two", 1), null)).isNull();
-    assertThat(knownMembers.refusal(TWO, 1, null, null)).isNull();
+    knownMembers.answerAt(TWO, at("two", 1));
+    knownMembers.answerAt(TWO, null);
     assertThat(knownMembers.links()).containsExactly(new Peer(TWO, at("two", 1), true));
   }
 }

@@ -1,0 +1,160 @@
+package io.raftctl.lab.simulation.world;
+
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.invariants.DurableModel;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.RefusalKind;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Replaces the data directory of a machine by an empty one or by an old copy, and lets its node
+/// rejoin.
+public final class DirectoryMistakes {
+  private enum State {
+    INTACT,
+    EMPTIED,
+    ROLLED_BACK,
+
+    /// Rolled back, and the node has noticed it.
+    OUTDATED
+  }
+
+  private record Copy(SimulatedDisk disk, DurableModel content, long incarnation) {}
+
+  private final SimulatedNode node;
+  private final World world;
+  private final NodeId id;
+  private State state = State.INTACT;
+  private boolean mayRejoin;
+  private boolean isClone;
+  private @Nullable Copy copy;
+
+  DirectoryMistakes(SimulatedNode node, World world, NodeId id) {
+    this.node = node;
+    this.world = world;
+    this.id = id;
+  }
+
+  boolean isIntact() {
+    return state == State.INTACT;
+  }
+
+  /// Whether the node refuses to start.
+  boolean isOutdated() {
+    return state == State.OUTDATED;
+  }
+
+  boolean mayRejoin() {
+    return mayRejoin;
+  }
+
+  /// Whether the node has a wrong directory and may not rejoin, so that it need never work again.
+  public boolean isExcluded() {
+    return !isIntact() && !mayRejoin;
+  }
+
+  /// Gives the stopped node an empty disk.
+  public void empty() {
+    SimulatedDisk disk = world.config().disks().empty(id, node.random());
+    node.mount(disk, world.injectedBug().incarnation(NodeIncarnation.draw(node.random())));
+    state = State.EMPTIED;
+    copy = null;
+    world.note(id, id + " has lost its disk");
+    world.safety().lostDisk(id);
+    world.coverage().reach(Mark.DISK_LOST);
+  }
+
+  /// Copies the disk, as a snapshot of a virtual machine does.
+  public void copy() {
+    copy = copyOf(node);
+  }
+
+  private static Copy copyOf(SimulatedNode original) {
+    SimulatedDisk disk = original.storage().copy(new SplittableRandom(original.incarnation()));
+    disk.kill();
+    disk.limit(Long.MAX_VALUE);
+    return new Copy(
+        disk, original.world().safety().disk(original.id()).copy(), original.incarnation());
+  }
+
+  /// Whether a rollback is safe even if nobody notices it: the node forgets no vote, and all other
+  /// voters have the entries that it forgets.
+  public boolean mayRollBack() {
+    DurableModel now = world.safety().disk(id);
+    return copy != null
+        && world.mayLoseDisk(node)
+        && world.safety().members().identity().isFounded()
+        && copy.content.hardState().equals(now.hardState())
+        && world.voters().stream().allMatch(it -> world.safety().disk(it).holdsAllUpTo(now.last()));
+  }
+
+  /// Gives the stopped node the disk of the last [#copy].
+  public void rollBack() {
+    Copy old = Objects.requireNonNull(copy);
+    node.mount(old.disk, old.incarnation);
+    state = State.ROLLED_BACK;
+    copy = null;
+    world.note(id, id + " is rolled back");
+    world.safety().rolledBack(id, old.content);
+  }
+
+  /// Gives the stopped node a copy of the disk of a node in another world.
+  void cloneFrom(SimulatedNode original) {
+    Copy cloned = copyOf(original);
+    node.mount(cloned.disk, cloned.incarnation);
+    isClone = true;
+  }
+
+  /// Adds `--rejoin` to the options of the stopped node.
+  public void allowRejoin() {
+    mayRejoin = true;
+    if (isOutdated()) {
+      empty();
+    }
+  }
+
+  /// The node would exit. Most such nodes run on here, as if a supervisor restarted them at once.
+  void expelled(Expulsion reason) {
+    world.note(id, id + " is refused: " + reason.problem().message());
+    Raft raft = Objects.requireNonNull(node.raft());
+    boolean isHealthy =
+        isIntact()
+            && !isClone
+            && raft.identity().isRecorded()
+            && world.safety().members().contains(id);
+    // Nodes that lack a rule may lose committed entries.
+    if (world.injectedBug().harms() != null) {
+      return;
+    }
+    Violation.unless(
+        !isHealthy, "identity: the healthy node %s ends: %s", id, reason.problem().message());
+    if (reason.kind() == RefusalKind.OUTDATED && !isClone) {
+      world.coverage().reach(Mark.ROLLBACK_DETECTED);
+      node.stop();
+      state = State.OUTDATED;
+      if (mayRejoin) {
+        empty();
+        node.start();
+      }
+    }
+  }
+
+  /// Called after each turn.
+  void turned() {
+    Configuration members = world.safety().members();
+    if (state == State.EMPTIED
+        && members.rejoinsOf(id) > 0
+        && members.votes(id)
+        && members.isRecorded(id, node.incarnation())) {
+      state = State.INTACT;
+      world.coverage().reach(Mark.NODE_REJOINED);
+    }
+  }
+}

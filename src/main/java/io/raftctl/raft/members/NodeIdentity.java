@@ -1,0 +1,43 @@
+package io.raftctl.raft.members;
+
+import io.raftctl.raft.NodeId;
+import java.util.SortedMap;
+
+/// What a node's data directory says about its cluster and about itself. The node sends it along
+/// with its messages. Releases before 0.6.0 send none.
+///
+/// @param records the incarnations of the members, by the node's latest configuration
+/// @param rejoins how often this node has rejoined, by that configuration
+/// @param mayRejoin whether its operator lets this directory replace a lost one
+/// @param isRolledBack whether the directory has turned out to be an old copy
+public record NodeIdentity(
+    NodeId id,
+    long incarnation,
+    ClusterIdentity cluster,
+    SortedMap<NodeId, Long> records,
+    long rejoins,
+    boolean mayRejoin,
+    boolean isRolledBack) {
+
+  /// Whether the node's own log records this directory.
+  public boolean isRecorded() {
+    return records.containsKey(id) && !recordsOther(id, incarnation);
+  }
+
+  /// Whether the node's log records another incarnation for a member.
+  public boolean recordsOther(NodeId member, long itsIncarnation) {
+    Long recorded = records.get(member);
+    return recorded != null && recorded != itsIncarnation;
+  }
+
+  /// Whether `members` records another directory for this node, and is not simply too old to know
+  /// that the node has rejoined.
+  public boolean contradicts(Configuration members) {
+    return members.hasOtherIncarnation(id, incarnation) && rejoins <= members.rejoinsOf(id);
+  }
+
+  /// Whether this directory was the member's, and `members` has replaced it by a newer one.
+  public boolean isReplacedIn(Configuration members) {
+    return isRecorded() && contradicts(members);
+  }
+}

@@ -1,0 +1,91 @@
+package io.raftctl.service.peers;
+
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.PeerConnections.Response;
+import io.raftctl.transport.PeerRefusal;
+import io.raftctl.transport.RefusalKind;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether this node must end, because it does not belong to its cluster.
+///
+/// A single peer may have the wrong data itself, so its word never ends a node that has another
+/// leader. A node of another history is never believed.
+///
+/// @param self null if the node has no identity
+/// @param responses the latest answers of the peers
+record Exclusion(
+    NodeStatus status, @Nullable NodeIdentity self, SortedMap<NodeId, Response> responses) {
+
+  /// The reason to end; null if the node runs on.
+  ///
+  /// @param isLeaderless whether the node has known no leader for some time
+  @Nullable Expulsion expulsion(boolean isLeaderless) {
+    if (status.removed().contains(status.id())) {
+      return Expulsion.of(
+          new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(status.id())));
+    }
+    if (self != null && self.isRolledBack()) {
+      return Expulsion.of(
+          new PeerRefusal(RefusalKind.OUTDATED, PeerAdmission.rolledBack(status.id())));
+    }
+    SortedMap<NodeId, PeerRefusal> refusals = refusals(this::isFinal);
+    boolean lacksQuorum =
+        !refusals.isEmpty() && !status.members().hasQuorum(node -> !refusals.containsKey(node));
+    for (Map.Entry<NodeId, PeerRefusal> refusal : refusals.entrySet()) {
+      boolean hasOtherLeader = status.leader() != null && !refusal.getKey().equals(status.leader());
+      if ((lacksQuorum && (refusals.size() > 1 || !hasOtherLeader))
+          || (isLeaderless && isProof(refusal.getKey(), refusal.getValue().kind()))) {
+        return Expulsion.of(refusal.getValue());
+      }
+    }
+    return null;
+  }
+
+  private boolean isFinal(RefusalKind kind) {
+    return switch (kind) {
+      case EXCLUDED, OUTDATED, DUPLICATE -> true;
+      // A node of an earlier release also says this to the members of other clusters.
+      case LOST_DISK ->
+          self != null && !self.isRecorded() && !self.mayRejoin() && !status.damage().any();
+      case OTHER_CLUSTER, OTHER_HISTORY, UNKNOWN_NODE, WRONG_RECEIVER, UNDECIDED, OTHER -> false;
+    };
+  }
+
+  /// Whether the refusal comes from the log of this node's own history. A peer without a greeting
+  /// has not compared the histories.
+  private boolean isProof(NodeId peer, RefusalKind kind) {
+    return kind == RefusalKind.LOST_DISK
+        || (kind != RefusalKind.DUPLICATE
+            && Objects.requireNonNull(responses.get(peer)).greeting() != null);
+  }
+
+  /// Whether a majority of the members has another cluster name, or their leader does not know this
+  /// node. Start scripts of etcd then delete the data. So another history of the same name does not
+  /// count: this node may have the last copy of the right one.
+  ///
+  /// @param peers the number of peers
+  boolean isMismatched(int peers) {
+    return refusals(RefusalKind.OTHER_CLUSTER::equals).size() > (peers + 1) / 2
+        || !refusals(RefusalKind.UNKNOWN_NODE::equals).isEmpty();
+  }
+
+  private SortedMap<NodeId, PeerRefusal> refusals(Predicate<RefusalKind> counts) {
+    SortedMap<NodeId, PeerRefusal> refusals = new TreeMap<>();
+    responses.forEach(
+        (peer, response) -> {
+          if (response.refusal() != null && counts.test(response.refusal().kind())) {
+            refusals.put(peer, response.refusal());
+          }
+        });
+    return refusals;
+  }
+}

@@ -1,0 +1,111 @@
+package io.raftctl.service.peers;
+
+import io.raftctl.node.Node;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.transport.Greeting;
+import io.raftctl.transport.PeerConnections.Response;
+import io.raftctl.transport.RefusalKind;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a node without a cluster from founding one beside the data of a peer.
+///
+/// A peer's cluster is no obstacle if the waiting nodes are among its founders. Then a crash has
+/// interrupted the founding, and Raft decides between the first entries ([ClusterIdentity]).
+final class FoundingGuard {
+  private final PeerSettings settings;
+  private final Node local;
+
+  /// The latest answers of the nodes in the settings. An answer that proves a lost disk stays when
+  /// its peer stops.
+  private final SortedMap<NodeId, Response> responses = new TreeMap<>();
+
+  private @Nullable String obstacle;
+
+  FoundingGuard(PeerSettings settings, Node local) {
+    this.settings = settings;
+    this.local = local;
+  }
+
+  /// Why this node founds no cluster; null if it may, or if it has one.
+  synchronized @Nullable String obstacle() {
+    return obstacle;
+  }
+
+  /// @param response null if the peer cannot be reached
+  synchronized void contacted(NodeId peer, @Nullable Response response) {
+    NodeIdentity self = local.identity();
+    if (self == null || !settings.members().containsKey(peer)) {
+      return;
+    }
+    Response before = responses.get(peer);
+    if (response != null) {
+      responses.put(peer, response);
+    } else if (before != null && !provesLostDisk(before, self)) {
+      responses.remove(peer);
+    }
+    String found = self.cluster().isFounded() ? null : findObstacle(self);
+    if ((found == null) != (obstacle == null)) {
+      local.blockFounding(found != null);
+    }
+    obstacle = found;
+  }
+
+  private @Nullable String findObstacle(NodeIdentity self) {
+    ClusterIdentity planned = planned(self);
+    for (Map.Entry<NodeId, Response> peer : responses.entrySet()) {
+      Response response = peer.getValue();
+      String node = "node %s at %s".formatted(peer.getKey(), response.address());
+      NodeIdentity identity = identity(response);
+      if (provesLostDisk(response, self)) {
+        return node + " knows this node with another data directory";
+      }
+      if (identity != null && hasOtherData(identity.cluster(), planned)) {
+        return node + " has the data of one";
+      }
+      if (response.refusal() == null
+          && response.greeting() != null
+          && response.greeting().isStarting()) {
+        return node + " is still loading its data";
+      }
+    }
+    return null;
+  }
+
+  /// The identity of the cluster that this node would found with the other waiting nodes.
+  private ClusterIdentity planned(NodeIdentity self) {
+    SortedMap<NodeId, Long> waiting = new TreeMap<>();
+    for (Response response : responses.values()) {
+      NodeIdentity peer = identity(response);
+      if (peer != null && !peer.cluster().isFounded()) {
+        waiting.put(peer.id(), peer.incarnation());
+      }
+    }
+    waiting.put(self.id(), self.incarnation());
+    return ClusterIdentity.founded(self.cluster().origin(), settings.members().keySet(), waiting);
+  }
+
+  /// Restored nodes need not wait for a peer that was restored from other data.
+  private static boolean hasOtherData(ClusterIdentity peer, ClusterIdentity planned) {
+    return peer.conflictsWith(planned) && (peer.isFounded() || planned.origin() == 0);
+  }
+
+  private boolean provesLostDisk(Response response, NodeIdentity self) {
+    NodeIdentity peer = identity(response);
+    return peer == null
+        ? response.refusal() != null && response.refusal().kind() == RefusalKind.LOST_DISK
+        : peer.recordsOther(self.id(), self.incarnation());
+  }
+
+  /// Null for a cluster of another name, such as the one that a restored cluster replaces.
+  private @Nullable NodeIdentity identity(Response response) {
+    Greeting greeting = response.greeting();
+    return greeting != null && greeting.cluster().equals(settings.cluster())
+        ? greeting.identity()
+        : null;
+  }
+}

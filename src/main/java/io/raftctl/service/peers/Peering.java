@@ -1,0 +1,183 @@
+package io.raftctl.service.peers;
+
+import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.Input;
+import io.raftctl.raft.Message;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.service.Background;
+import io.raftctl.service.admin.Peers;
+import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.Greeting;
+import io.raftctl.transport.PeerConnections;
+import io.raftctl.transport.PeerConnections.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The relations of one node to its peers, from its start to its end. Any thread may call.
+public final class Peering implements PeerConnections.Observer {
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  /// A node is leaderless after so many intervals in a row without a known leader.
+  private static final int LEADERLESS_INTERVALS = 8;
+
+  private final PeerSettings settings;
+  private final Node local;
+  private final long process;
+  private final int formats;
+  private final Background background;
+  private final NodeLog log;
+  private final KnownMembers known;
+  private final PeerResponses responses;
+  private final Conflicts conflicts;
+  private final PeerAdmission admission;
+  private final FoundingGuard founding;
+  private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
+  private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
+  private volatile long incarnation = NodeIncarnation.UNKNOWN;
+
+  /// Only [#check] uses it.
+  private int intervalsWithoutLeader;
+
+  /// @param process see [Greeting]
+  /// @param formats the newest version of the shared formats that this node understands
+  public Peering(
+      PeerSettings settings,
+      Node local,
+      long process,
+      int formats,
+      Background background,
+      NodeLog log) {
+    this.settings = settings;
+    this.local = local;
+    this.process = process;
+    this.formats = formats;
+    this.background = background;
+    this.log = log;
+    this.known = new KnownMembers(settings, local);
+    this.responses = new PeerResponses(settings.cluster(), local);
+    this.conflicts = new Conflicts(background, log);
+    this.admission =
+        new PeerAdmission(settings, local, this::greeting, known, responses, conflicts);
+    this.founding = new FoundingGuard(settings, local);
+  }
+
+  public KnownMembers known() {
+    return known;
+  }
+
+  public PeerAdmission admission() {
+    return admission;
+  }
+
+  public Greeting greeting() {
+    return new Greeting(
+        settings.cluster(),
+        settings.id(),
+        known.own(),
+        incarnation,
+        formats,
+        process,
+        local.identity());
+  }
+
+  /// The node has loaded its data, and may greet its peers.
+  public void begin(long ofDirectory) {
+    incarnation = ofDirectory;
+    known.connected().forEach(known::probe);
+  }
+
+  /// Starts the regular checks.
+  ///
+  /// @param listening the address on which this node listens
+  public void start(Peers peers, Address listening) {
+    MovedHost host = new MovedHost(settings.id(), peers, known, listening, log::warn);
+    Registration registration =
+        new Registration(settings, local, known, host, peers, conflicts, expulsion::complete);
+    checkLater(registration);
+  }
+
+  /// The first request of a check loads many classes, so it is not a brief action.
+  private void checkLater(Registration registration) {
+    background.after(
+        INTERVAL,
+        () -> {
+          check(registration);
+          checkLater(registration);
+        });
+  }
+
+  /// Passes an admitted message on to the node.
+  public void receive(Input.Received received) {
+    if (received.message() instanceof Message.TermReply reply) {
+      known.addressesReported(reply.addresses());
+    }
+    var _ = local.offer(received);
+  }
+
+  @Override
+  public void contacted(NodeId peer, @Nullable Response response) {
+    responses.put(peer, response);
+    founding.contacted(peer, response);
+    if (response != null && response.refusal() != null) {
+      conflicts.report(
+          peer,
+          "node %s at %s refuses this node: ".formatted(peer, response.address()),
+          response.refusal());
+    } else if (responses.answering(peer) != null) {
+      conflicts.resolved(peer);
+    }
+  }
+
+  private void check(Registration registration) {
+    NodeStatus status = local.status();
+    intervalsWithoutLeader =
+        status.leader() == null ? Math.min(intervalsWithoutLeader + 1, LEADERLESS_INTERVALS) : 0;
+    boolean isLeaderless = intervalsWithoutLeader == LEADERLESS_INTERVALS;
+    SortedSet<NodeId> peers = known.connected();
+    responses.retain(peers);
+    conflicts.forgetOld(status.members());
+
+    String obstacle = founding.obstacle();
+    if (obstacle != null) {
+      peers.forEach(known::probe);
+      if (isLeaderless && !status.damage().any()) {
+        conflicts.report(
+            settings.id(),
+            "founds no cluster, because " + obstacle,
+            Conflicts.Shown.WHILE_IT_RECURS);
+      }
+    }
+    Exclusion exclusion = new Exclusion(status, local.identity(), responses.all());
+    if (exclusion.isMismatched(peers.size())) {
+      mismatched.complete(null);
+    }
+    Expulsion reason = exclusion.expulsion(isLeaderless);
+    if (reason != null) {
+      expulsion.complete(reason);
+    } else if (!expulsion.isDone() && local.halted() == null) {
+      registration.check(incarnation, isLeaderless);
+    }
+  }
+
+  /// The wrong directories and other clusters that this node has met, in a line each.
+  public List<String> conflicts() {
+    return conflicts.shown(local.status().members());
+  }
+
+  /// Completes if the cluster does not accept this node as a member. The node should end then.
+  public CompletableFuture<Expulsion> expulsion() {
+    return expulsion;
+  }
+
+  /// Completes if the data of this node are not those of its peers' cluster. The node runs on.
+  public CompletableFuture<Void> mismatched() {
+    return mismatched;
+  }
+}

@@ -1,0 +1,194 @@
+package io.raftctl.lab.simulation.world;
+
+import static io.raftctl.lab.simulation.world.MixedDirectories.SECOND;
+import static io.raftctl.lab.simulation.world.MixedDirectories.await;
+import static io.raftctl.lab.simulation.world.MixedDirectories.read;
+import static io.raftctl.lab.simulation.world.MixedDirectories.submit;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.MixedDirectories.Directory;
+import io.raftctl.node.Answer;
+import io.raftctl.raft.EntryId;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Enumerates the data directories of three nodes, with and without snapshots and `--rejoin`, in
+/// each order of starts.
+@CpuBound
+class WrongDirectoriesTest {
+  private static final List<List<Integer>> ORDERS =
+      List.of(
+          List.of(0, 1, 2),
+          List.of(0, 2, 1),
+          List.of(1, 0, 2),
+          List.of(1, 2, 0),
+          List.of(2, 0, 1),
+          List.of(2, 1, 0));
+
+  /// Longer than new nodes wait for each other.
+  private static final long PAUSE = 5 * SECOND;
+
+  /// @param areApart whether each node has time to act before the next one starts
+  private record Case(
+      List<Directory> directories,
+      List<Integer> order,
+      boolean areApart,
+      boolean hasSnapshots,
+      boolean rejoin) {
+    static final int COUNT = 6 * 6 * 6 * 6 * 8;
+
+    static Case of(int number) {
+      Directory[] all = Directory.values();
+      int digits = number / 8;
+      return new Case(
+          List.of(all[digits % 6], all[digits / 6 % 6], all[digits / 36 % 6]),
+          ORDERS.get(digits / 216),
+          (number & 1) != 0,
+          (number & 2) != 0,
+          (number & 4) != 0);
+    }
+
+    /// Whether two empty nodes run for a while without a peer that has data.
+    boolean letsEmptyNodesFound() {
+      return order.stream()
+          .limit(areApart ? 2 : 3)
+          .map(directories::get)
+          .noneMatch(
+              EnumSet.of(Directory.INTACT, Directory.OLD_COPY, Directory.OTHER_CLUSTER)::contains);
+    }
+  }
+
+  @Test
+  void sampleOfTheCombinationsIsSafe() {
+    runEvery(29);
+  }
+
+  @Test
+  @LongRun
+  void everyCombinationIsSafe() {
+    runEvery(1);
+  }
+
+  private static void runEvery(int step) {
+    for (int number = 0; number < Case.COUNT; number += step) {
+      try {
+        run(10L * number, Case.of(number));
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError(Case.of(number) + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private static void run(long seed, Case tried) {
+    MixedDirectories cluster =
+        new MixedDirectories(seed, tried.directories, tried.hasSnapshots, tried.rejoin);
+    try {
+      for (int place : tried.order) {
+        cluster.start(place);
+        cluster.ours.pass(tried.areApart || place == tried.order.getLast() ? PAUSE : SECOND / 10);
+      }
+    } catch (Violation violation) {
+      // The manual names this rollback: a majority of old copies elects one of them.
+      if (cluster.count(Directory.OLD_COPY) > 1
+          && violation.getMessage().startsWith("leader completeness")) {
+        return;
+      }
+      throw violation;
+    }
+    boolean hasMajority = cluster.count(Directory.INTACT) > 1;
+    for (int place = 0; place < 3; place++) {
+      SimulatedNode machine = cluster.machines.get(place);
+      String value = read(machine);
+      switch (tried.directories.get(place)) {
+        case INTACT -> {
+          assertThat(cluster.ours.safety().disk(machine.id()).holdsAllUpTo(cluster.committed))
+              .isTrue();
+          assertThat(machine.run().peering().expulsion()).isNotDone();
+          assertThat(value).isIn("ours", hasMajority ? "ours" : null);
+        }
+        case OLD_COPY -> assertThat(value).isIn("ours", hasMajority ? "ours" : null);
+        case OTHER_CLUSTER ->
+            assertThat(value)
+                .isEqualTo(cluster.count(Directory.OTHER_CLUSTER) > 1 ? "foreign" : null);
+        case EMPTY -> checkEmpty(cluster, tried, machine, value);
+        case OTHER_MEMBER, RAN_ALONE -> assertThat(machine.running()).isFalse();
+      }
+    }
+    if (hasMajority) {
+      assertThat(submit(cluster.ours.anyLeader().orElseThrow(), "put a 1"))
+          .isInstanceOf(Answer.Done.class);
+    }
+  }
+
+  private static void checkEmpty(
+      MixedDirectories cluster, Case tried, SimulatedNode machine, @Nullable String value) {
+    if (cluster.count(Directory.EMPTY) > 1) {
+      assertThat(machine.members().identity().isFounded()).isEqualTo(tried.letsEmptyNodesFound());
+      assertThat(value).isNotIn("old", "ours", "foreign", "alone");
+    } else if (tried.rejoin && machine.world().anyLeader().isPresent()) {
+      assertThat(value).isEqualTo(machine.world() == cluster.ours ? "ours" : "foreign");
+      assertThat(machine.members().voters()).hasSize(3);
+    } else {
+      assertThat(machine.raft().last()).isEqualTo(EntryId.NONE);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void followerThatIsRolledBackUnderItsLeaderEndsAndCanRejoin(boolean hasSnapshots) {
+    MixedDirectories cluster =
+        new MixedDirectories(1, Collections.nCopies(3, Directory.INTACT), hasSnapshots, false);
+    World world = cluster.ours;
+    cluster.machines.forEach(SimulatedNode::start);
+    world.pass(PAUSE);
+    SimulatedNode follower =
+        cluster.machines.stream().filter(it -> !it.leads()).findFirst().orElseThrow();
+    follower.stop();
+    follower.directory().rollBack();
+    follower.start();
+    await(world, () -> !follower.running());
+
+    follower.directory().allowRejoin();
+    follower.start();
+    await(world, () -> !follower.lostDisk());
+    world.anyLeader().orElseThrow().stop();
+    world.pass(PAUSE);
+    assertThat(read(follower)).isEqualTo("ours");
+  }
+
+  /// One node crashes at each disk operation of the founding, and returns after the others have had
+  /// time to continue without it.
+  @Test
+  void interruptedFoundingEndsInOneCluster() {
+    for (int run = 0; run < 3 * 3 * 20; run++) {
+      World world =
+          new World(
+              run / 60, MixedDirectories.config(false), RunObservers.none(), InjectedBug.NONE);
+      world.machines().forEach(SimulatedNode::upgrade);
+      world.machines().stream().limit(run < 60 ? 2 : 3).forEach(SimulatedNode::start);
+      SimulatedNode victim = world.machines().get(run % 3);
+      victim.storage().crashAfter(1 + run / 3 % 20);
+      world.pass(PAUSE);
+      victim.crash();
+      world.machines().forEach(SimulatedNode::start);
+      world.pass(2 * PAUSE);
+      assertThat(world.machines())
+          .as("run %d", run)
+          .allSatisfy(
+              node -> {
+                assertThat(read(node)).isNotNull();
+                assertThat(node.members().identity())
+                    .isEqualTo(world.safety().members().identity());
+              });
+    }
+  }
+}

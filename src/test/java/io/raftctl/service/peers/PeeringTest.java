@@ -1,0 +1,389 @@
+package io.raftctl.service.peers;
+
+import static io.raftctl.raft.kit.Shorthand.id;
+import static io.raftctl.service.peers.PeeredNode.address;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftctl.api.Address;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.transport.Greeting;
+import io.raftctl.transport.Greetings;
+import io.raftctl.transport.PeerConnections;
+import io.raftctl.transport.PeerRefusal;
+import io.raftctl.transport.RefusalKind;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Node 1 of three decides about its peers and about itself. In its own cluster, node `n` has the
+/// incarnation `10 + n`.
+class PeeringTest {
+  private static final Configuration EMPTY = Configuration.of(List.of(id(1), id(2), id(3)));
+  private static final Configuration OURS = founded(11, 12, 13);
+  private static final Configuration FOREIGN = founded(21, 22, 23);
+  private static final Address ELSEWHERE = new Address("elsewhere", 1);
+
+  private final PeeredNode one = new PeeredNode("test", "1", List.of("2", "3"));
+  private final Peering peering = one.peering;
+
+  PeeringTest() {
+    runWith(OURS, 11, false);
+  }
+
+  private static Configuration founded(long... incarnations) {
+    SortedMap<NodeId, Long> records = new TreeMap<>();
+    for (long incarnation : incarnations) {
+      records.put(id(records.size() + 1), incarnation);
+    }
+    return EMPTY
+        .recording(records)
+        .withIdentity(ClusterIdentity.founded(0, EMPTY.voters(), records));
+  }
+
+  private void runWith(Configuration log, long incarnation, boolean mayRejoin) {
+    one.node.members = log;
+    one.node.identity = greeting(1, incarnation, log, mayRejoin).identity();
+    peering.begin(incarnation);
+  }
+
+  private static Greeting greeting(
+      int node, long incarnation, Configuration log, boolean mayRejoin) {
+    NodeIdentity identity =
+        new NodeIdentity(
+            id(node),
+            incarnation,
+            log.identity(),
+            log.incarnations(),
+            log.rejoinsOf(id(node)),
+            mayRejoin,
+            false);
+    return new Greeting(
+        "test",
+        id(node),
+        address(id(node)),
+        incarnation,
+        FormatVersion.NEWEST,
+        incarnation,
+        identity);
+  }
+
+  private static Greeting member(int node) {
+    return greeting(node, 10 + node, OURS, false);
+  }
+
+  private static Greeting foreign(int node) {
+    return greeting(node, 20 + node, FOREIGN, false);
+  }
+
+  private static Greeting empty(int node) {
+    return greeting(node, 30 + node, EMPTY, false);
+  }
+
+  /// Another process with the same directory.
+  private static Greeting copy(Greeting of, Address address) {
+    return new Greeting(
+        "test", of.id(), address, of.incarnation(), of.formats(), -of.process(), of.identity());
+  }
+
+  private @Nullable RefusalKind refusal(Greeting sender) {
+    PeerRefusal refusal = peering.admission().refusal(sender, "1", null);
+    return refusal == null ? null : refusal.kind();
+  }
+
+  private void answers(Greeting peer) {
+    peering.contacted(peer.id(), new PeerConnections.Response(address(peer.id()), peer, null));
+  }
+
+  private void refuses(int node, @Nullable Greeting peer, RefusalKind kind) {
+    peering.contacted(
+        id(node),
+        new PeerConnections.Response(address(id(node)), peer, new PeerRefusal(kind, "no")));
+  }
+
+  @Nested
+  class Senders {
+    @Test
+    void unknownNodeIsAnsweredAtItsReportedAddress() {
+      assertThat(refusal(member(4))).isNull();
+      assertThat(one.temporaryPeers()).containsExactly(Map.entry(id(4), address(id(4))));
+    }
+
+    @Test
+    void clusterNameAndReceiverMustBeRight() {
+      assertThat(refusal(new Greeting("other", id(2), null, 12, 0, 0, null)))
+          .isEqualTo(RefusalKind.OTHER_CLUSTER);
+      assertThat(peering.admission().refusal(member(2), "3", null).why())
+          .contains("are for node '3'");
+    }
+
+    @Test
+    void leaderRefusesANodeThatIsNotAMember() {
+      one.node.role = "leader";
+      assertThat(refusal(member(4))).isEqualTo(RefusalKind.UNKNOWN_NODE);
+    }
+
+    @Test
+    void onlyACommittedRemovalExcludesANode() {
+      one.node.role = "leader";
+      one.node.committedMembers = OURS;
+      one.remove(id(2));
+      assertThat(peering.admission().refusal(member(2), "1", null))
+          .isEqualTo(new PeerRefusal(RefusalKind.OTHER, "node 2 is being removed"));
+      one.node.committedMembers = null;
+      assertThat(refusal(member(2))).isEqualTo(RefusalKind.EXCLUDED);
+      assertThat(refusal(foreign(2))).isEqualTo(RefusalKind.OTHER_HISTORY);
+    }
+
+    /// Otherwise the acceptance of that entry is lost, and commits wait for an election timeout.
+    @Test
+    void leaderIsStillAnsweredAfterTheEntryThatRemovesIt() {
+      one.node.leader = id(2);
+      one.remove(id(2));
+      assertThat(one.temporaryPeers()).containsOnlyKeys(id(2));
+    }
+
+    @Test
+    void startingNodeNeitherRefusesNorBelievesASender() {
+      peering.begin(NodeIncarnation.UNKNOWN);
+      peering.contacted(id(2), null);
+      assertThat(refusal(copy(foreign(2), ELSEWHERE))).isEqualTo(RefusalKind.UNDECIDED);
+      assertThat(one.addresses).doesNotContainValue(ELSEWHERE);
+    }
+
+    @Test
+    void requestOfAnotherHistoryIsRefused() {
+      PeerAdmission.requireSameHistory(one.node, OURS.identity());
+      assertThatThrownBy(() -> PeerAdmission.requireSameHistory(one.node, FOREIGN.identity()))
+          .hasMessageContaining("another cluster");
+    }
+
+    /// Such a node would exit after a single final refusal, and it may be healthy in its own
+    /// cluster.
+    @Test
+    void otherDirectoryOfAnEarlierReleaseIsNotExcluded() {
+      assertThat(refusal(Greetings.of(id(2), address(id(2))))).isEqualTo(RefusalKind.OTHER_HISTORY);
+    }
+
+    @Test
+    void emptyDirectoryNeedsTheOptionToRejoin() {
+      peering.contacted(id(2), null);
+      assertThat(refusal(copy(empty(2), ELSEWHERE))).isEqualTo(RefusalKind.LOST_DISK);
+      assertThat(one.addresses).doesNotContainValue(ELSEWHERE);
+      assertThat(refusal(greeting(2, 32, EMPTY, true))).isNull();
+    }
+
+    @Test
+    void newerOfTwoDirectoriesIsTheMember() {
+      Configuration rejoined = OURS.rejoining(id(2), 32);
+      assertThat(refusal(greeting(2, 32, rejoined, false))).as("at a node that is behind").isNull();
+      runWith(rejoined, 11, false);
+      assertThat(refusal(member(2))).isEqualTo(RefusalKind.OUTDATED);
+    }
+
+    @Test
+    void emptyNodeRejoinsOnlyTheClusterAtItsPeersAddresses() {
+      runWith(EMPTY, 31, true);
+      answers(member(2));
+      assertThat(refusal(foreign(3))).isEqualTo(RefusalKind.UNDECIDED);
+      assertThat(refusal(member(3))).isNull();
+    }
+  }
+
+  @Nested
+  class Copies {
+    private final Greeting second = copy(member(2), ELSEWHERE);
+
+    @Test
+    void copyStaysRefusedWhileItsOriginalIsDown() {
+      for (int round = 0; round < 3; round++) {
+        assertThat(refusal(second)).isEqualTo(RefusalKind.UNDECIDED);
+        answers(member(2));
+      }
+      peering.contacted(id(2), null);
+      assertThat(refusal(second)).isEqualTo(RefusalKind.DUPLICATE);
+      assertThat(one.addresses).doesNotContainValue(ELSEWHERE);
+    }
+
+    @Test
+    void lateAnswerDoesNotMakeAMovedMemberACopy() {
+      answers(member(2));
+      assertThat(refusal(second)).isEqualTo(RefusalKind.UNDECIDED);
+      answers(member(2));
+      peering.contacted(id(2), null);
+      assertThat(refusal(second)).isNull();
+      assertThat(one.addresses).containsEntry(id(2), ELSEWHERE);
+    }
+
+    @Test
+    void memberMovesOnlyWhenItNoLongerAnswers() {
+      answers(member(2));
+      assertThatThrownBy(() -> peering.admission().introduced(id(2), ELSEWHERE))
+          .hasMessageContaining("may still run at node-2:1");
+      assertThatThrownBy(() -> peering.admission().introduced(id(1), ELSEWHERE))
+          .hasMessageContaining("may still run at node-1:1");
+      answers(foreign(2));
+      peering.admission().introduced(id(2), ELSEWHERE);
+      assertThat(one.addresses).containsEntry(id(2), ELSEWHERE);
+    }
+  }
+
+  @Nested
+  class Founding {
+    Founding() {
+      runWith(EMPTY, 31, false);
+    }
+
+    @Test
+    void waitsForAPeerThatLoadsItsData() {
+      answers(new Greeting("test", id(2), null, NodeIncarnation.UNKNOWN, 0, 5, null));
+      assertThat(one.node.isFoundingBlocked).isTrue();
+      answers(empty(2));
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+
+    @Test
+    void proofOfALostDiskOutlastsItsPeer() {
+      answers(member(2));
+      peering.contacted(id(2), null);
+      one.passSeconds(3);
+      assertThat(one.node.isFoundingBlocked).isTrue();
+      assertThat(peering.conflicts())
+          .containsExactly(
+              "founds no cluster, because node 2 at node-2:1 knows this node with another data"
+                  + " directory");
+    }
+
+    @Test
+    void leavesTheFoundingToARestoredPeerWhileThatAnswers() {
+      answers(greeting(2, 32, EMPTY.withIdentity(ClusterIdentity.unfounded(5)), false));
+      assertThat(one.node.isFoundingBlocked).isTrue();
+      peering.contacted(id(2), null);
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+
+    @Test
+    void interruptedFoundingIsNoObstacle() {
+      answers(greeting(2, 32, founded(31, 32), false));
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+  }
+
+  @Nested
+  class Ending {
+    @ParameterizedTest
+    @EnumSource(RefusalKind.class)
+    void onePeerDoesNotEndANodeWithALeader(RefusalKind kind) {
+      one.node.leader = id(3);
+      refuses(2, member(2), kind);
+      one.passSeconds(60);
+      assertThat(peering.expulsion()).isNotDone();
+    }
+
+    @Test
+    void removedNodeWithoutALeaderBelievesOnePeerOfItsHistory() {
+      refuses(2, null, RefusalKind.EXCLUDED);
+      one.passSeconds(5);
+      assertThat(peering.expulsion()).isNotDone();
+      refuses(2, member(2), RefusalKind.EXCLUDED);
+      one.passSeconds(1);
+      assertThat(peering.expulsion()).isDone();
+    }
+
+    @Test
+    void copyEndsWhenAMajorityRefusesIt() {
+      refuses(2, member(2), RefusalKind.DUPLICATE);
+      one.passSeconds(5);
+      assertThat(peering.expulsion()).isNotDone();
+      refuses(3, member(3), RefusalKind.DUPLICATE);
+      one.passSeconds(1);
+      assertThat(peering.expulsion()).isDone();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OTHER_HISTORY", "LOST_DISK"})
+    void lastCopySurvivesAMajorityOfAnotherHistory(RefusalKind kind) {
+      refuses(2, null, kind);
+      refuses(3, null, kind);
+      one.passSeconds(60);
+      assertThat(peering.expulsion()).isNotDone();
+      assertThat(peering.mismatched()).isNotDone();
+    }
+
+    @Test
+    void mismatchNeedsAMajorityWithAnotherNameAtTheSameTime() {
+      refuses(2, null, RefusalKind.OTHER_CLUSTER);
+      one.passSeconds(1);
+      answers(member(2));
+      refuses(3, null, RefusalKind.OTHER_CLUSTER);
+      one.passSeconds(1);
+      assertThat(peering.mismatched()).isNotDone();
+      refuses(2, null, RefusalKind.OTHER_CLUSTER);
+      one.passSeconds(1);
+      assertThat(peering.mismatched()).isDone();
+    }
+
+    @Test
+    void oneOfTwoMembersIsNoMajority() {
+      refuses(2, null, RefusalKind.OTHER_CLUSTER);
+      refuses(3, null, RefusalKind.OTHER_CLUSTER);
+      one.remove(id(3));
+      one.passSeconds(1);
+      assertThat(peering.mismatched()).isNotDone();
+    }
+
+    @Test
+    void leaderAloneShowsThatANodeIsNoMember() {
+      refuses(2, member(2), RefusalKind.UNKNOWN_NODE);
+      one.passSeconds(1);
+      assertThat(peering.mismatched()).isDone();
+    }
+  }
+
+  @Nested
+  class Reports {
+    @Test
+    void otherClusterIsLoggedOnceAndShownWhileItLasts() {
+      for (int second = 0; second < 300; second++) {
+        PeerRefusal refusal = peering.admission().refusal(foreign(2), "1", null);
+        peering.contacted(id(2), new PeerConnections.Response(address(id(2)), foreign(2), refusal));
+        one.passSeconds(1);
+      }
+      assertThat(one.log).singleElement().asString().contains("different clusters");
+      assertThat(peering.conflicts()).containsExactlyElementsOf(one.log);
+      one.passSeconds(10);
+      assertThat(peering.conflicts()).isEmpty();
+    }
+
+    @Test
+    void lostDiskIsShownUntilTheMemberIsBack() {
+      assertThat(refusal(empty(2))).isEqualTo(RefusalKind.LOST_DISK);
+      one.passSeconds(300);
+      assertThat(peering.conflicts())
+          .singleElement()
+          .asString()
+          .contains("node 2 has lost its data directory");
+      answers(member(2));
+      assertThat(peering.conflicts()).isEmpty();
+    }
+
+    @Test
+    void strangersCannotFillTheLog() {
+      for (int node = 2; node < 1000; node++) {
+        assertThat(refusal(foreign(node))).isEqualTo(RefusalKind.OTHER_HISTORY);
+      }
+      assertThat(one.log).hasSize(32);
+    }
+  }
+}
