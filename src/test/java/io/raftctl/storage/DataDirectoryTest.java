@@ -86,7 +86,8 @@ final class DataDirectoryTest {
     open("prod", "1").close();
     disk.lose("log-00000001");
     assertRefused("prod", "1")
-        .hasMessageStartingWith("disk/log-00000001: the file is missing; replace this node");
+        .hasMessageStartingWith(
+            "disk/log-00000001: the file is missing; if the other nodes have a leader");
   }
 
   /// The node may have voted, so it must not start with the state of a new node.

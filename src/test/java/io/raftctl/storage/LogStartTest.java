@@ -78,7 +78,7 @@ final class LogStartTest {
     assertThatThrownBy(store::start)
         .isInstanceOf(StorageException.class)
         .hasMessageStartingWith(
-            "disk/log-start: the start of the log is not intact; replace this node");
+            "disk/log-start: the start of the log is not intact; if the other nodes have a leader");
   }
 
   @Test
@@ -87,6 +87,7 @@ final class LogStartTest {
     disk.lose(LogStart.NAME);
     assertThatThrownBy(store::start)
         .isInstanceOf(StorageException.class)
-        .hasMessageStartingWith("disk/log-start: the file is missing; replace this node");
+        .hasMessageStartingWith(
+            "disk/log-start: the file is missing; if the other nodes have a leader");
   }
 }

@@ -36,8 +36,7 @@ public final class NodeCommand extends Subcommand {
     return """
     Run one node of a cluster until it is stopped.
 
-    RAFTCTL_DATA_DIR sets --data-dir, and so on. SIGTERM and Ctrl-C stop the node cleanly.
-    Exit codes: 2 wrong settings; 5 removed or not admitted; 6 a port, a file or the disk failed.
+    RAFTCTL_ID sets --id, and so on. Exit codes: 2 wrong settings; 5 not admitted; 6 I/O failed.
 
     Examples:
       raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md

@@ -62,6 +62,7 @@ public final class NodeProcess {
           "RAFTCTL_ID",
           "RAFTCTL_INSECURE",
           "RAFTCTL_JOIN",
+          "RAFTCTL_REJOIN",
           "RAFTCTL_LISTEN",
           "RAFTCTL_MESSAGE_DELAY",
           "RAFTCTL_PEERS",

@@ -102,7 +102,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       if (ended) {
         return;
       }
-      Greeting self = greet();
+
       Greeting from;
       try {
         from = senderOf(batch);
@@ -111,6 +111,11 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             NodeId.isLegal(batch.getFrom()) ? Status.INVALID_ARGUMENT : Status.FAILED_PRECONDITION;
         refuseInvalid(status, batch, "it sent an invalid id, address or identity");
         return;
+      }
+      Greeting self = own.get();
+      if (from.process()
+          != 0) { // An earlier release expects only the answers that it has asked for.
+        greet(self);
       }
       PeerRefusal refusal = admission.refusal(from, batch.getTo(), caller);
       if (refusal == null) {
@@ -127,8 +132,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     /// Sends this node's greeting if it has changed.
-    private Greeting greet() {
-      Greeting now = own.get();
+    private void greet(Greeting now) {
       if (!now.equals(sent)) {
         sent = now;
         answers.onNext(
@@ -136,7 +140,6 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                 .setReceiver(GreetingCodec.encode(now, PeerBatch.newBuilder()))
                 .build());
       }
-      return now;
     }
 
     private Greeting senderOf(PeerBatch batch) {

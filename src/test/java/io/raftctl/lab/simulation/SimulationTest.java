@@ -12,6 +12,7 @@ import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.world.Bugs;
 import io.raftctl.lab.simulation.world.InjectedBug;
+import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Raft;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -169,12 +170,24 @@ class SimulationTest {
     void commitOfUnmatchedEntries() {
       String failure =
           firstFailure(
-              Bugs.onMessages(
-                  message ->
-                      message instanceof Message.Heartbeat beat
-                          ? new Message.Heartbeat(
-                              beat.from(), beat.to(), beat.term(), beat.round(), 1_000_000)
-                          : message));
+              new InjectedBug() {
+                private World world;
+
+                @Override
+                public InjectedBug in(World next) {
+                  world = next;
+                  return this;
+                }
+
+                @Override
+                public Message received(Message message) {
+                  long last = world.node(message.to()).raft().last().index();
+                  return message instanceof Message.Heartbeat beat
+                      ? new Message.Heartbeat(
+                          beat.from(), beat.to(), beat.term(), beat.round(), last)
+                      : message;
+                }
+              });
       assertThat(failure).containsAnyOf("commit:", "state machine safety");
     }
 
