@@ -16,8 +16,11 @@ import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerConnections.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The relations of one node to its peers, from its start to its end. Any thread may call.
@@ -42,8 +45,8 @@ public final class Peering implements PeerConnections.Observer {
   private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
   private volatile long incarnation = NodeIncarnation.UNKNOWN;
 
-  /// Only [#check] uses it.
-  private int intervalsWithoutLeader;
+  /// Only [#check] changes it.
+  private final AtomicInteger intervalsWithoutLeader = new AtomicInteger();
 
   /// @param process see [Greeting]
   /// @param formats the newest version of the shared formats that this node understands
@@ -137,23 +140,18 @@ public final class Peering implements PeerConnections.Observer {
 
   private void check(Registration registration) {
     NodeStatus status = local.status();
-    intervalsWithoutLeader =
-        status.leader() == null ? Math.min(intervalsWithoutLeader + 1, LEADERLESS_INTERVALS) : 0;
-    boolean isLeaderless = intervalsWithoutLeader == LEADERLESS_INTERVALS;
+    intervalsWithoutLeader.updateAndGet(
+        count -> status.leader() == null ? Math.min(count + 1, LEADERLESS_INTERVALS) : 0);
+    boolean isLeaderless = isLeaderless();
     SortedSet<NodeId> peers = known.connected();
     responses.retain(peers);
     conflicts.forgetOld(status.members());
 
-    String obstacle = founding.obstacle();
-    if (obstacle != null) {
+    if (founding.obstacle() != null) {
       peers.forEach(known::probe);
-      if (isLeaderless && !status.damage().any()) {
-        conflicts.report(
-            settings.id(),
-            "founds no cluster, because " + obstacle,
-            Conflicts.Shown.WHILE_IT_RECURS);
-      }
     }
+    lastingObstacle()
+        .ifPresent(line -> conflicts.report(settings.id(), line, Conflicts.Shown.NEVER));
     Exclusion exclusion = new Exclusion(status, local.identity(), responses.all());
     if (exclusion.isMismatched(peers.size())) {
       mismatched.complete(null);
@@ -166,9 +164,22 @@ public final class Peering implements PeerConnections.Observer {
     }
   }
 
+  private boolean isLeaderless() {
+    return intervalsWithoutLeader.get() == LEADERLESS_INTERVALS && local.status().leader() == null;
+  }
+
+  /// A short wait is part of each founding, and is not reported.
+  private Optional<String> lastingObstacle() {
+    return Optional.ofNullable(founding.obstacle())
+        .filter(_ -> isLeaderless() && !local.status().damage().any())
+        .map(obstacle -> "founds no cluster, because " + obstacle);
+  }
+
   /// The wrong directories and other clusters that this node has met, in a line each.
   public List<String> conflicts() {
-    return conflicts.shown(local.status().members());
+    return Stream.concat(
+            lastingObstacle().stream(), conflicts.shown(local.status().members()).stream())
+        .toList();
   }
 
   /// Completes if the cluster does not accept this node as a member. The node should end then.

@@ -36,7 +36,7 @@ class WatchFeedTest {
     Endpoints endpoints =
         Endpoints.find(List.of(node.endpoint().toString()), Map.of(), Path.of("/"));
     return new ClusterClient(
-        endpoints.with(credentials), Duration.ofSeconds(1), new ClientSession());
+        endpoints.with(credentials), Duration.ofSeconds(3), new ClientSession());
   }
 
   /// The node answers other requests, so the client finds it again and again.

@@ -249,8 +249,11 @@ class PeeringTest {
     void waitsForAPeerThatLoadsItsData() {
       answers(new Greeting("test", id(2), null, NodeIncarnation.UNKNOWN, 0, 5, null));
       assertThat(one.node.isFoundingBlocked).isTrue();
+      one.passSeconds(3);
+      assertThat(peering.conflicts()).singleElement().asString().endsWith("still loading its data");
       answers(empty(2));
       assertThat(one.node.isFoundingBlocked).isFalse();
+      assertThat(peering.conflicts()).isEmpty();
     }
 
     @Test

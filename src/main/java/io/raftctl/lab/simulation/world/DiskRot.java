@@ -84,12 +84,18 @@ final class DiskRot {
     if (names.isEmpty() || !world.mayLoseValues(id, checkpoint)) {
       return false;
     }
-    String name = names.get(random.nextInt(names.size()));
-    if (random.nextInt(4) == 0) {
-      world.note(id, name + " of " + id + " is lost");
-      disk.lose(name);
-    } else {
-      changeByte(name);
+    // Many files have only compacted values, so about half of all files are hit.
+    int certain = random.nextInt(names.size());
+    for (String name : names) {
+      if (!name.equals(names.get(certain)) && random.nextBoolean()) {
+        continue;
+      }
+      if (random.nextInt(4) == 0) {
+        world.note(id, name + " of " + id + " is lost");
+        disk.lose(name);
+      } else {
+        changeByte(name);
+      }
     }
     return true;
   }
