@@ -10,6 +10,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
@@ -243,6 +244,12 @@ public class Node {
   public @Nullable NodeIdentity identity() {
     Parts started = parts;
     return started == null ? null : started.loop.identity();
+  }
+
+  /// See [io.raftctl.raft.Raft#cluster].
+  public ClusterIdentity cluster() {
+    Parts started = parts;
+    return started == null ? ClusterIdentity.NONE : started.loop.cluster();
   }
 
   /// See [Input.FoundingBlocked]. The node must have begun.

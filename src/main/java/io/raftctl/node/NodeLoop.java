@@ -11,6 +11,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.SnapshotWork;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.storage.LogStore;
 import io.raftctl.transport.Transport;
@@ -47,6 +48,7 @@ public final class NodeLoop {
   private List<Entry> appended = List.of();
 
   private volatile NodeIdentity identity;
+  private volatile ClusterIdentity cluster;
 
   public NodeLoop(
       Raft raft,
@@ -59,6 +61,7 @@ public final class NodeLoop {
       MemoryGuard memory) {
     this.raft = raft;
     this.identity = raft.identity();
+    this.cluster = raft.cluster();
     this.store = store;
     this.syncer = syncer;
     this.transport = transport;
@@ -96,6 +99,7 @@ public final class NodeLoop {
     Effects effects = raft.step(inputs);
     appended = effects.append();
     identity = raft.identity(); // No message may leave with an older identity than its own.
+    cluster = raft.cluster();
     transport.send(effects.sendNow());
     SnapshotWork.Installation installed = effects.snapshots().install();
     if (installed != null) {
@@ -197,6 +201,11 @@ public final class NodeLoop {
   /// Any thread may call this.
   public NodeIdentity identity() {
     return identity;
+  }
+
+  /// See [Raft#cluster]. Any thread may call this.
+  public ClusterIdentity cluster() {
+    return cluster;
   }
 
   public Applier applier() {

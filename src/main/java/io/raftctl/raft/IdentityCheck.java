@@ -4,6 +4,7 @@ import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the messages of other histories and of wrong data directories away from the rest of the
@@ -41,20 +42,25 @@ final class IdentityCheck {
     return own;
   }
 
+  /// This node's cluster, or that of its leader while its own log has none.
+  ClusterIdentity cluster() {
+    return own().cluster().isFounded() || !followed.isFounded() ? own().cluster() : followed;
+  }
+
   private static NodeIdentity identify(RaftState state) {
     RaftConfig config = state.config;
     Configuration members = state.members();
     return new NodeIdentity(
         config.id(),
         config.incarnation(),
-        cluster(members, config),
+        clusterOf(members, config),
         members.incarnations(),
         members.rejoinsOf(config.id()),
         config.mayRejoin(),
         state.isRolledBack);
   }
 
-  private static ClusterIdentity cluster(Configuration members, RaftConfig config) {
+  private static ClusterIdentity clusterOf(Configuration members, RaftConfig config) {
     if (members.identity().isFounded()) {
       return members.identity();
     }
@@ -101,9 +107,16 @@ final class IdentityCheck {
       return seeksFollowers(message)
           && state.configurations.at(state.commitIndex).identity().isFounded();
     }
-    ClusterIdentity cluster = own().cluster();
-    return cluster.conflictsWith(sender.cluster())
-        || (!cluster.isFounded() && followed.conflictsWith(sender.cluster()));
+    if (state.log.lacksSnapshot()
+        && !cluster().isFounded()
+        && message instanceof Message.WithoutTerm) {
+      // The identity was in the lost snapshot. Only a peer that knows this directory may replace
+      // it.
+      return sender.cluster().isFounded()
+          && !Objects.equals(sender.records().get(state.id()), state.config.incarnation());
+    }
+    return own().cluster().conflictsWith(sender.cluster())
+        || (!own().cluster().isFounded() && followed.conflictsWith(sender.cluster()));
   }
 
   private static boolean seeksFollowers(Message message) {

@@ -2,6 +2,7 @@ package io.raftctl.raft;
 
 import io.raftctl.raft.log.EntrySource;
 import io.raftctl.raft.log.TermRuns;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.progress.Progress;
@@ -361,6 +362,12 @@ public final class Raft {
   /// The identity that must accompany this node's messages from now on.
   public NodeIdentity identity() {
     return identities.own();
+  }
+
+  /// The cluster for which this node forwards and serves requests. An empty or corrupt log has no
+  /// identity, so then it is that of the leader.
+  public ClusterIdentity cluster() {
+    return identities.cluster();
   }
 
   public long term() {

@@ -11,6 +11,7 @@ import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.role.NodeRole;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,30 @@ class RaftIdentityTest {
       empty.receive(new Message.Heartbeat(id(1), id(6), 1, 1, 0), cluster.node(1));
       empty.receive(new Message.Heartbeat(id(1), id(6), 9, 1, 0), founded(upgraded(1)).node(1));
       assertThat(empty.raft().term()).isEqualTo(1);
+      assertThat(empty.raft().cluster())
+          .as("for forwarded requests")
+          .isEqualTo(cluster.raft(1).cluster());
+    }
+
+    @Test
+    void lostSnapshotIsFetchedOnlyFromAPeerThatKnowsTheDirectory() {
+      for (String command : List.of("y", "z")) {
+        cluster.propose(1, command);
+        run(cluster, 1, ELECTION_TICKS);
+        cluster.snapshot(3);
+      }
+      cluster.restartWithoutSnapshots(3, 0);
+      CoreNode three = cluster.node(3);
+      Snapshot offered = new Snapshot(new EntryId(1, 4), 100, 1);
+      Message offer =
+          new Message.EntriesReply(id(2), id(3), List.of(), List.of(new EntryId(1, 3)), 5, offered);
+      for (CoreNode sender : List.of(founded(upgraded(2)).node(2), cluster.node(2))) {
+        three.tick(3 * ELECTION_TICKS);
+        three.receive(offer, sender);
+        three.tick(1);
+        assertThat(three.takeSent().stream().anyMatch(Message.RequestChunk.class::isInstance))
+            .isEqualTo(sender == cluster.node(2));
+      }
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.members.NodeIdentity;
@@ -308,5 +309,10 @@ public final class EchoNode extends Node implements AutoCloseable {
   @Override
   public void blockFounding(boolean isBlocked) {
     isFoundingBlocked = isBlocked;
+  }
+
+  @Override
+  public ClusterIdentity cluster() {
+    return identity == null ? ClusterIdentity.NONE : identity.cluster();
   }
 }

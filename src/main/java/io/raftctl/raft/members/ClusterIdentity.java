@@ -33,8 +33,8 @@ import java.util.TreeMap;
 ///   the common ones are compared.
 ///
 /// A copy of a whole cluster has the identity of its original. A node whose configurations are all
-/// corrupt has no identity until they are repaired; it still refuses a leader that records another
-/// incarnation for it.
+/// corrupt has no identity until they are repaired. It follows no leader that records another
+/// incarnation for it, and fetches a snapshot only from a peer that records its own.
 ///
 /// @param origin the fingerprint of the data from which the cluster was restored; 0 if it began
 ///   empty, or under an earlier release

@@ -11,7 +11,6 @@ import io.raftctl.api.RequestId;
 import io.raftctl.node.Node;
 import io.raftctl.proto.v1.HistoryIdentity;
 import io.raftctl.raft.members.ClusterIdentity;
-import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
@@ -125,10 +124,7 @@ public final class CallHeaders {
     if (token != null) {
       headers.put(TOKEN, token);
     }
-    NodeIdentity identity = node.identity();
-    if (identity != null) {
-      headers.put(HISTORY, GreetingCodec.encode(identity.cluster()).toByteArray());
-    }
+    headers.put(HISTORY, GreetingCodec.encode(node.cluster()).toByteArray());
     return headers;
   }
 

@@ -60,12 +60,11 @@ public final class PeerAdmission implements PeerCheck {
   ///
   /// @throws RequestException that lets the sender retry elsewhere
   public static void requireSameHistory(Node local, ClusterIdentity sender) {
-    NodeIdentity self = local.identity();
-    if (self != null && self.cluster().conflictsWith(sender)) {
+    if (local.cluster().conflictsWith(sender)) {
       Problem problem =
           new Problem(
               ErrorCode.UNAVAILABLE,
-              "node %s has the data of another cluster".formatted(self.id()),
+              "node %s has the data of another cluster".formatted(local.status().id()),
               "check the addresses and data directories");
       throw new RequestException(problem, RefusalKind.OTHER_HISTORY);
     }

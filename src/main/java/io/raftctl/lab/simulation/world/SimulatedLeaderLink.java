@@ -131,7 +131,7 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
     NodeRun there = machine == null ? null : machine.run();
     try {
       if (there != null) {
-        PeerAdmission.requireSameHistory(there.served, run.loop.identity().cluster());
+        PeerAdmission.requireSameHistory(there.served, run.served.cluster());
       }
       return there;
     } catch (RequestException refusal) {
