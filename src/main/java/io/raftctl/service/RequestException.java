@@ -200,10 +200,10 @@ public final class RequestException extends RuntimeException {
   }
 
   /// Whether the client was refused because of its identity or its permissions. An expired login
-  /// does not count, because its client logs in again.
+  /// does not count, because its client logs in again. Nor does a member that waits to rejoin.
   public boolean isDenial() {
-    return (code() == ErrorCode.DENIED && refusal() != EtcdError.INVALID_LOGIN)
-        || refusal() == EtcdError.USER_EMPTY;
+    boolean isTemporary = refusal() == EtcdError.INVALID_LOGIN || kind() == RefusalKind.LOST_DISK;
+    return (code() == ErrorCode.DENIED && !isTemporary) || refusal() == EtcdError.USER_EMPTY;
   }
 
   public String message() {

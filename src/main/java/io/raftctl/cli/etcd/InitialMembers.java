@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.NodeLog;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.api.file.FileReplacement;
@@ -12,6 +13,7 @@ import io.raftctl.api.status.Members;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
+import io.raftctl.client.NodeClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.etcd.file.RestoredDirectory;
@@ -46,6 +48,7 @@ record InitialMembers(
     String cluster, NodeId id, SortedMap<NodeId, Address> peers, List<Address> join) {
   private static final String ADVERTISED = "initial-advertise-peer-urls";
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(10);
+  private static final Duration REJOIN_LOOKUP_MAX = Duration.ofSeconds(3);
 
   /// The membership of the node that has this data directory.
   ///
@@ -122,10 +125,14 @@ record InitialMembers(
       found = new InitialMembers(cluster, listed.id(), listed.peers(), List.of());
     } else {
       directory.requireNoNodesInside();
-      found =
-          state.equals("existing")
-              ? lookUp(own, listed.urls(), credentials)
-              : new InitialMembers(token, listed.id(), listed.peers(), List.of());
+      List<Address> others =
+          listed.urls().stream().filter(url -> !url.isAmong(own)).map(EtcdUrl::address).toList();
+      found = new InitialMembers(token, listed.id(), listed.peers(), List.of());
+      if (state.equals("existing")) {
+        found = lookUp(own, others, credentials);
+      } else if (flags.isOn("rejoin")) {
+        found = found.asKnownTo(others, own, credentials);
+      }
     }
     found.write(directory);
     return found;
@@ -158,9 +165,7 @@ record InitialMembers(
 
   /// Asks the other members for the cluster and for the id that it has given to this node.
   private static InitialMembers lookUp(
-      List<EtcdUrl> own, List<EtcdUrl> all, ClientCredentials credentials) {
-    List<Address> others =
-        all.stream().filter(url -> !url.isAmong(own)).map(EtcdUrl::address).toList();
+      List<EtcdUrl> own, List<Address> others, ClientCredentials credentials) {
     if (others.isEmpty()) {
       throw ClusterException.usage(
           "--initial-cluster names no other member",
@@ -169,6 +174,37 @@ record InitialMembers(
     Members members =
         new AdminClient(new Endpoints(others, "--initial-cluster").with(credentials), LOOKUP_MAX)
             .members();
+    InitialMembers found = joining(members, own, others);
+    if (found == null) {
+      throw ClusterException.denied(
+          "the cluster has no member with the URL " + own.getFirst(),
+          "add it with 'etcdctl member add NAME --peer-urls=" + own.getFirst() + "'");
+    }
+    return found;
+  }
+
+  /// Takes the cluster's name and this node's id from a running member. After a restore, they may
+  /// differ from those in the flags. No member has to answer, because the cluster may be new.
+  private InitialMembers asKnownTo(
+      List<Address> others, List<EtcdUrl> own, ClientCredentials credentials) {
+    for (Address other : others) {
+      try {
+        Members members =
+            new NodeClient(other, credentials, Deadline.after(REJOIN_LOOKUP_MAX)).members();
+        InitialMembers known = joining(members, own, others);
+        if (known != null) {
+          return known.cluster.equals(cluster) && known.id.equals(id) ? this : known;
+        }
+      } catch (ClusterException e) {
+        // The next member may answer.
+      }
+    }
+    return this;
+  }
+
+  /// Null if no member has one of this node's URLs.
+  private static @Nullable InitialMembers joining(
+      Members members, List<EtcdUrl> own, List<Address> others) {
     try {
       for (Members.Member member : members.members()) {
         Address address = member.address() == null ? null : Address.parse(member.address());
@@ -183,9 +219,7 @@ record InitialMembers(
           "a node of --initial-cluster lists a wrong member: " + e.getMessage(),
           "check that all its URLs are those of raftctl nodes");
     }
-    throw ClusterException.denied(
-        "the cluster has no member with the URL " + own.getFirst(),
-        "add it with 'etcdctl member add NAME --peer-urls=" + own.getFirst() + "'");
+    return null;
   }
 
   private static boolean isAmong(Address address, List<EtcdUrl> urls) {

@@ -57,9 +57,11 @@ final class Conflicts {
     report(peer, line, line, shown);
   }
 
-  /// @param prefix the text before the reason
+  /// @param prefix says who refuses whom. It is left out if it would blame the healthy node
   void report(NodeId peer, String prefix, PeerRefusal refusal) {
-    report(peer, refusal.why(), prefix + refusal.why(), Shown.of(refusal.kind()));
+    String line =
+        refusal.kind() == RefusalKind.WRONG_RECEIVER ? refusal.why() : prefix + refusal.why();
+    report(peer, refusal.why(), line, Shown.of(refusal.kind()));
   }
 
   private synchronized void report(NodeId peer, String reason, String line, Shown shown) {

@@ -6,6 +6,7 @@ import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections.Response;
+import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.util.Map;
 import java.util.SortedMap;
@@ -67,9 +68,12 @@ final class FoundingGuard {
       if (identity != null && hasOtherData(identity.cluster(), planned)) {
         return node + " has the data of one";
       }
-      if (response.refusal() == null
-          && response.greeting() != null
-          && response.greeting().isStarting()) {
+      Greeting greeting = response.greeting();
+      if (greeting != null && mayBeRenamed(peer.getKey(), greeting, self)) {
+        return "%s has the data of the cluster '%s'"
+            .formatted(node, PeerRefusal.shown(greeting.cluster()));
+      }
+      if (response.refusal() == null && greeting != null && greeting.isStarting()) {
         return node + " is still loading its data";
       }
     }
@@ -92,6 +96,16 @@ final class FoundingGuard {
   /// Restored nodes need not wait for a peer that was restored from other data.
   private static boolean hasOtherData(ClusterIdentity peer, ClusterIdentity planned) {
     return peer.conflictsWith(planned) && (peer.isFounded() || planned.origin() == 0);
+  }
+
+  /// Whether the peer may have this empty node's cluster under another name. A restore gives a
+  /// cluster a new name, which may be only in the data directories.
+  private boolean mayBeRenamed(NodeId expected, Greeting peer, NodeIdentity self) {
+    return self.cluster().origin() == 0
+        && !peer.cluster().equals(settings.cluster())
+        && peer.id().equals(expected)
+        && peer.identity() != null
+        && peer.identity().recordsOther(self.id(), self.incarnation());
   }
 
   private boolean provesLostDisk(Response response, NodeIdentity self) {

@@ -31,8 +31,9 @@ public final class PeerAdmission implements PeerCheck {
   private static final PeerRefusal OTHER_HISTORY =
       new PeerRefusal(
           RefusalKind.OTHER_HISTORY,
-          "the two nodes have the data of different clusters with the same name; check their"
-              + " addresses and data directories, and keep both directories");
+          "the two nodes have the data of different clusters with the same name; either may be the"
+              + " right one, so keep both directories, and compare 'raftctl status' at each"
+              + " address");
 
   private final PeerSettings settings;
   private final Node local;
@@ -191,7 +192,8 @@ public final class PeerAdmission implements PeerCheck {
             : "all members are upgraded";
     conflicts.report(
         id,
-        "node %s has lost its data directory, and can rejoin if %s".formatted(id, condition),
+        "node %s has lost its data directory, and can rejoin if %s; check that its volume is mounted"
+            .formatted(id, condition),
         Conflicts.Shown.UNTIL_RESOLVED);
     return null;
   }

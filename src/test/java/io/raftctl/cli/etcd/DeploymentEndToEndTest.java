@@ -116,6 +116,22 @@ class DeploymentEndToEndTest {
     }
   }
 
+  @Test
+  void memberRejoinsAClusterWhoseNameIsNotInTheFlags() throws Exception {
+    members.lastFlags = List.of("--initial-cluster-token=restored", "--rejoin");
+    members.start(1, 2, 3);
+    members.ctl(members.client(3), "put k 1");
+    String id = id(3);
+    members.kill(3);
+
+    members.lastFlags = List.of("--data-dir=empty", "--rejoin");
+    members.start(3);
+
+    assertThat(members.ctl(members.client(3), "get k")).isEqualTo("k\n1\n");
+    assertThat(id(3)).isEqualTo(id);
+    assertThat(members.log(1) + members.log(2)).doesNotContain("denied");
+  }
+
   private boolean puts(int member) throws Exception {
     return members.tryCtl(members.client(member), "put k 2").exit() == 0;
   }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StartPairsEndToEndTest {
   private static final String COUNTER = "n=0; while read -r line; do n=$((n+1)); echo $n; done";
 
-  private enum Way {
+  enum Way {
     ALONE("nodes"),
     PROGRAM("nodes"),
     TWO_PEERS("nodes"),

@@ -277,6 +277,18 @@ class PeeringTest {
     }
 
     @Test
+    void onlyRestoredNodesIgnoreTheirMembersUnderAnotherClusterName() {
+      Greeting renamed = new Greeting("restored", id(2), null, 12, 0, 5, member(2).identity());
+
+      refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
+      assertThat(one.node.isFoundingBlocked).isTrue();
+
+      runWith(EMPTY.withIdentity(ClusterIdentity.unfounded(5)), 31, false);
+      refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+
+    @Test
     void interruptedFoundingIsNoObstacle() {
       answers(greeting(2, 32, founded(31, 32), false));
       assertThat(one.node.isFoundingBlocked).isFalse();
