@@ -6,6 +6,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NeedsDevFull;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -149,6 +150,7 @@ class NodeEndToEndTest {
   }
 
   @Test
+  @NeedsDevFull
   void fullDiskUnderTheOutputIsAnError() throws Exception {
     ProcessRun run = shell.script("\"$RAFTCTL\" help >/dev/full").run();
 
@@ -157,6 +159,7 @@ class NodeEndToEndTest {
   }
 
   @Test
+  @NeedsDevFull
   void fullDiskUnderTheRepliesIsOneError() throws Exception {
     startNode();
     String submit = "seq 100000 | sed 's/.*/incr n/' | \"$RAFTCTL\" submit - >/dev/full";

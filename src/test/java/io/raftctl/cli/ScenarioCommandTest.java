@@ -11,6 +11,7 @@ import io.raftctl.cli.scenario.ScenarioCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.scenario.BuiltInScenarios;
+import io.raftctl.testing.NeedsDevFull;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -367,6 +368,7 @@ class ScenarioCommandTest {
 
   /// `/dev/full` fails as a full disk does.
   @Test
+  @NeedsDevFull
   void failedScriptDecidesTheExitCodeEvenIfThePageCannotBeWritten() {
     Shell reading = shell().reading("get none\n");
     Run run = reading.run("scenario", "run", "-", "--report", "/dev/full");

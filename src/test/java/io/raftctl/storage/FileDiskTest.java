@@ -10,6 +10,7 @@ import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.storage.log.SegmentedLog;
+import io.raftctl.testing.NeedsDevFull;
 import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.SmallDisk;
@@ -283,9 +284,9 @@ final class FileDiskTest {
 
   /// `/dev/full` can be locked, but refuses each write like a full disk.
   @Test
+  @NeedsDevFull
   void directoryWhoseLockCannotBeWrittenIsNotHeld() throws IOException {
     Path full = Path.of("/dev/full");
-    assumeTrue(Files.exists(full), "this system has no /dev/full");
     Files.createSymbolicLink(temporary.resolve("LOCK"), full);
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> FileDisk.open(temporary))

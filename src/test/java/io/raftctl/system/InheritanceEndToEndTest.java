@@ -57,7 +57,7 @@ class InheritanceEndToEndTest {
       export LC_ALL=C key=k value=v command=c flags=f jar=j file=f OLDPWD=/nowhere empty=
       export latin=$'caf\\351' lines=$'one\\ntwo' JAVA_TOOL_OPTIONS=-XX:+UseParallelGC
       for i in 1 2 3; do export large$i="$(printf %0100000d $i)"; done
-      exec 3</dev/null 9>>log 12</dev/full </dev/zero >>log 2>&1
+      exec 3</dev/null 9>>log 12</dev/random </dev/zero >>log 2>&1
       [ "$1" != closed ] || exec <&-
       shift
       run() {
@@ -123,7 +123,7 @@ class InheritanceEndToEndTest {
     assertThat(folder.resolve("report")).as("%s%n%s", run, facts("log", "")).exists();
     List<String> expected = facts("direct", differences);
     List<String> found = facts("report", differences);
-    assertThat(expected).contains("Umask: 0027", "file 12: /dev/full", "LC_ALL=C", "latin=café");
+    assertThat(expected).contains("Umask: 0027", "file 12: /dev/random", "LC_ALL=C", "latin=café");
     assertThat(found.stream().filter(it -> !expected.contains(it))).as("added").isEmpty();
     assertThat(expected.stream().filter(it -> !found.contains(it))).as("missing").isEmpty();
     assertThat(found).as("the order").isEqualTo(expected);

@@ -10,6 +10,7 @@ import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.lab.simulation.BrokenWorld;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NeedsDevFull;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -96,6 +97,7 @@ class ViolationReportTest {
 
   /// `/dev/full` fails as a full disk does.
   @Test
+  @NeedsDevFull
   void failureIsReportedEvenIfTheTraceCannotBeWritten() throws Exception {
     run("--seeds", "1000", "-o", "json");
     String seed =

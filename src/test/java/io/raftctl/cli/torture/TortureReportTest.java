@@ -12,6 +12,7 @@ import io.raftctl.lab.torture.TorturePlan;
 import io.raftctl.lab.torture.TortureResult;
 import io.raftctl.lab.torture.nemesis.Fault;
 import io.raftctl.lab.torture.workload.Workload;
+import io.raftctl.testing.NeedsDevFull;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +33,7 @@ class TortureReportTest {
 
   /// `/dev/full` fails as a full disk does.
   @Test
+  @NeedsDevFull
   void failureIsReportedEvenIfItsHistoryCannotBeWritten() throws Exception {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Console console =
