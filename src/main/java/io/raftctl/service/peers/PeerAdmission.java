@@ -192,7 +192,7 @@ public final class PeerAdmission implements PeerCheck {
             : "all members are upgraded";
     conflicts.report(
         id,
-        "node %s has lost its data directory, and can rejoin if %s; check that its volume is mounted"
+        "node %s has lost its data directory, and can rejoin if %s; is its volume mounted?"
             .formatted(id, condition),
         Conflicts.Shown.UNTIL_RESOLVED);
     return null;
