@@ -8,7 +8,7 @@ import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import org.jspecify.annotations.Nullable;
 
-/// What a node tells a peer about itself, in both directions of each connection.
+/// A node's introduction to a peer, sent in both directions of each connection.
 ///
 /// @param cluster the name of its cluster
 /// @param address the address at which others reach it, as far as it knows

@@ -3,8 +3,8 @@ package io.raftctl.raft.members;
 import io.raftctl.raft.NodeId;
 import java.util.SortedMap;
 
-/// What a node's data directory says about its cluster and about itself. The node sends it along
-/// with its messages. Releases before 0.6.0 send none.
+/// The identity of a node and its cluster, as stored in its directory. The node sends it along with
+/// its messages. Releases before 0.6.0 send none.
 ///
 /// @param records the incarnations of the members, by the node's latest configuration
 /// @param rejoins how often this node has rejoined, by that configuration
