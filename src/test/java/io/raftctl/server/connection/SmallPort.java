@@ -75,6 +75,7 @@ final class SmallPort implements AutoCloseable {
   final Queue<PutRequest> puts = new ConcurrentLinkedQueue<>();
 
   final IoThread io = new IoThread("small-port");
+  final Connections connections;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
   private final Server server;
@@ -86,7 +87,7 @@ final class SmallPort implements AutoCloseable {
   /// @param offered null for the services of this class
   SmallPort(int clientsMax, List<ServerServiceDefinition> offered) throws IOException {
     GRPC.setLevel(Level.SEVERE);
-    Connections connections = new Connections(budget, clientsMax, io.group().next(), log::add);
+    connections = new Connections(budget, clientsMax, io.group().next(), log::add);
     List<ServerServiceDefinition> services =
         offered != null
             ? offered

@@ -109,11 +109,24 @@ public final class ServerConnection {
   /// The client retries the calls that the node has not seen on a new connection.
   public void sendGoAway() {
     ChannelHandlerContext ctx = channel.pipeline().context(handler);
-    if (ctx != null) {
+    if (ctx != null && !http2.goAwaySent()) {
       int last = http2.remote().lastStreamCreated();
+      ignoreLaterStreams();
       handler.goAway(
           ctx, last, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
       ctx.flush();
+    }
+  }
+
+  /// Frames of streams that cross a GOAWAY must be ignored (RFC 9113, §6.8). Netty does that only
+  /// up to the highest stream that has existed. Otherwise it closes the connection, and the calls
+  /// in progress lose their replies.
+  private void ignoreLaterStreams() {
+    try {
+      http2.remote().maxActiveStreams(Integer.MAX_VALUE);
+      http2.remote().createStream(Integer.MAX_VALUE - 2, true).close();
+    } catch (Http2Exception e) {
+      // The client has used up the ids of its streams.
     }
   }
 
