@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -22,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// waiting entries is reserved ahead. Once it is used up, [#reserve] waits for the disk, which
 /// limits their memory.
 final class DeferredLog implements LogStore {
-  private static final WriteLimits AHEAD = new WriteLimits(1 << 20, 1 << 20, false);
 
   /// A reservation is repeated after this time, so that an idle node notices a full disk too.
   private static final long RESERVATION_NANOS = Duration.ofMillis(250).toNanos();
 
   private final LogStore disk;
+  private final WriteLimits ahead;
+  private final NodeClock clock;
 
   /// Held while a thread writes to `disk`, or reserves its space.
   private final Object writing = new Object();
@@ -48,7 +50,10 @@ final class DeferredLog implements LogStore {
 
   private record Write(@Nullable HardState hardState, List<Entry> entries) {}
 
-  DeferredLog(LogStore disk) {
+  /// @param aheadBytes the space that is reserved for waiting entries
+  DeferredLog(LogStore disk, int aheadBytes, NodeClock clock) {
+    this.ahead = new WriteLimits(aheadBytes, aheadBytes, false);
+    this.clock = clock;
     this.disk = disk;
   }
 
@@ -60,7 +65,7 @@ final class DeferredLog implements LogStore {
   /// While entries wait, the next sync repeats the reservation.
   private boolean isReserved(long bytes, long ageNanosMax) {
     return bytes <= reservedBytes
-        && (firstUnwritten != Long.MAX_VALUE || System.nanoTime() - reservedNanos < ageNanosMax);
+        && (firstUnwritten != Long.MAX_VALUE || clock.steadyNanos() - reservedNanos < ageNanosMax);
   }
 
   @Override
@@ -79,10 +84,10 @@ final class DeferredLog implements LogStore {
   }
 
   private void reserveAhead() {
-    boolean isShort = disk.reserve(AHEAD).isShort();
+    boolean isShort = disk.reserve(ahead).isShort();
     synchronized (this) {
-      reservedBytes = isShort ? 0 : AHEAD.bytes() - waitingBytes;
-      reservedNanos = System.nanoTime();
+      reservedBytes = isShort ? 0 : ahead.bytes() - waitingBytes;
+      reservedNanos = clock.steadyNanos();
     }
   }
 
@@ -133,11 +138,25 @@ final class DeferredLog implements LogStore {
 
   @Override
   public void sync() {
+    writeDeferred();
+    syncWritten();
+  }
+
+  /// The first half of a sync.
+  void writeDeferred() {
     synchronized (writing) {
       writeWaiting();
       reserveAhead();
     }
+  }
+
+  /// The second half of a sync. Entries that wait in memory are not synced.
+  void syncWritten() {
     disk.sync();
+  }
+
+  synchronized boolean hasUnwritten() {
+    return firstUnwritten != Long.MAX_VALUE;
   }
 
   @Override

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A node as the service layer uses it. [RunningNode] or the simulator takes its turns.
+/// A node as the service layer uses it. An [AssembledNode] takes its turns.
 ///
 /// The ports are bound before the data directory is opened, so a node also answers before it has
 /// [begun][#begin]. Any thread may call. No method waits, and only [#committed] reads the disk.
@@ -60,7 +60,7 @@ public class Node {
       Supplier<Duration> blockedFor) {}
 
   private final PendingRequests pending = new PendingRequests();
-  private final NodeCounters counters = new NodeCounters();
+  private final NodeCounters counters;
   private final CatchUp catchUp = new CatchUp(pending, input -> parts().put.accept(input));
   private final AtomicReference<@Nullable String> halted = new AtomicReference<>();
   private final Queue<Runnable> conditions = new ConcurrentLinkedQueue<>();
@@ -74,6 +74,7 @@ public class Node {
   public Node(NodeId id, NodeClock clock, AccessTable copy) {
     this.status = NodeStatus.starting(id);
     this.clock = clock;
+    this.counters = new NodeCounters(clock);
     this.copy = copy;
   }
 

@@ -2,6 +2,7 @@ package io.raftctl.node;
 
 import io.raftctl.api.Latencies;
 import io.raftctl.node.space.Memory;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import java.time.Duration;
@@ -48,6 +49,12 @@ public final class NodeCounters {
 
   private final AtomicLong slowestRecentSyncNanos = new AtomicLong();
 
+  private final NodeClock clock;
+
+  NodeCounters(NodeClock clock) {
+    this.clock = clock;
+  }
+
   public LongAdder elections() {
     return elections;
   }
@@ -91,7 +98,7 @@ public final class NodeCounters {
   /// The time that the current sync has taken so far, with its write.
   public Duration syncRunsFor() {
     long begun = syncBegunNanos;
-    return Duration.ofNanos(begun == 0 ? 0 : System.nanoTime() - begun);
+    return Duration.ofNanos(begun == 0 ? 0 : clock.steadyNanos() - begun);
   }
 
   /// The longest sync that has ended since the last call.
@@ -100,11 +107,11 @@ public final class NodeCounters {
   }
 
   void syncBegins() {
-    syncBegunNanos = System.nanoTime();
+    syncBegunNanos = clock.steadyNanos();
   }
 
   void synced() {
-    long nanos = System.nanoTime() - syncBegunNanos;
+    long nanos = clock.steadyNanos() - syncBegunNanos;
     syncBegunNanos = 0;
     slowestRecentSyncNanos.accumulateAndGet(nanos, Math::max);
     syncs.add(nanos);

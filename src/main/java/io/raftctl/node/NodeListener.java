@@ -21,6 +21,14 @@ public interface NodeListener {
   /// The next turn of the loop has these inputs.
   default void arrived(List<Input> inputs) {}
 
+  /// The same with the ticks and the other inputs that the node adds.
+  default void turnBegins(List<Input> inputs) {}
+
+  /// Whether the node may send itself the read by which it learns that it has caught up.
+  default boolean allowsOwnReads() {
+    return true;
+  }
+
   /// The loop has taken a turn.
   default void turned() {}
 

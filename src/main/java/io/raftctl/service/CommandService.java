@@ -18,6 +18,7 @@ import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.ReadableText;
 import io.raftctl.store.keyspace.KeySpace;
@@ -299,7 +300,15 @@ public final class CommandService {
     Consumer<Answer> failed = answer -> state.completeExceptionally(problem(answer));
     ValueStore values = node.values();
     if (values != null) {
-      caller.memory().onClose(values.files().pin()::close);
+      ValueFiles.Pin pin = values.files().pin();
+      caller.memory().onClose(pin::close);
+      var _ =
+          state.thenAccept(
+              now -> {
+                if (now != null) {
+                  pin.narrowTo(() -> values.filesOf(now.state().machine()));
+                }
+              });
     }
     node.confirm(caller.timeout(), () -> node.state(state::complete), failed);
     return state.thenApply(

@@ -33,6 +33,9 @@ public interface Disk {
   /// Returns once all creations, renames and removals so far survive a crash.
   void syncDirectory() throws IOException;
 
+  /// The space that files can still take; [Long#MAX_VALUE] if it is unknown.
+  long freeBytes();
+
   /// An open file. Positions and sizes are in bytes.
   interface File extends AutoCloseable {
     long size() throws IOException;

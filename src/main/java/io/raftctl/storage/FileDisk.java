@@ -2,6 +2,7 @@ package io.raftctl.storage;
 
 import io.raftctl.system.BackgroundSync;
 import io.raftctl.system.LocalFiles;
+import io.raftctl.system.TimeSlices;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -218,6 +219,13 @@ public final class FileDisk implements Disk, AutoCloseable {
     sync(directory);
   }
 
+  @Override
+  public long freeBytes() {
+    // Unlike Files.getFileStore, this does not read the table of mounts.
+    long free = directory.toFile().getUsableSpace();
+    return free == 0 && directory.toFile().getTotalSpace() == 0 ? Long.MAX_VALUE : free;
+  }
+
   /// Unlocks the directory. Files opened from it must be closed before.
   @Override
   public void close() {
@@ -425,6 +433,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
+      TimeSlices.yieldIfDue();
       try {
         int total = 0;
         int count = 0;

@@ -38,6 +38,11 @@ public abstract class PassingDisk implements Disk {
   }
 
   @Override
+  public long freeBytes() {
+    return real.freeBytes();
+  }
+
+  @Override
   public void syncDirectory() throws IOException {
     real.syncDirectory();
   }

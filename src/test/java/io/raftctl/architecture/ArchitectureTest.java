@@ -85,7 +85,9 @@ class ArchitectureTest {
             .map(JavaClass::getPackageName)
             .toList();
 
-    assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.lab.simulation.world");
+    // The package `node` only passes the rules on, and cannot create any.
+    assertThat(users)
+        .containsOnly("io.raftctl.raft", "io.raftctl.node", "io.raftctl.lab.simulation.world");
     assertThat(rules.getAllSubclasses())
         .extracting(JavaClass::getName)
         .containsExactly("io.raftctl.lab.simulation.world.MissingRule$RulesOfNode");

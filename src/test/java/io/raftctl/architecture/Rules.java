@@ -67,6 +67,16 @@ final class Rules {
           "java.util.concurrent.Executors",
           "java.util.concurrent.ForkJoinPool");
 
+  /// The classes among the simulated packages that start or wait for threads, or call the system.
+  private static final List<String> ONLY_IN_PRODUCTION =
+      List.of(
+          "node.RunningNode",
+          "node.TurnThreads",
+          "node.AsyncApplierThread",
+          "node.space.HeapSizing",
+          "node.time.NodeClock",
+          "service.Blocking");
+
   private final String root;
 
   Rules(String root) {
@@ -233,7 +243,7 @@ final class Rules {
                 root + ".storage..",
                 root + ".statemachine..",
                 root + ".store..",
-                root + ".node.events..",
+                root + ".node..",
                 root + ".service",
                 root + ".service.store..",
                 root + ".service.budget",
@@ -249,7 +259,8 @@ final class Rules {
   }
 
   private boolean isNotSimulated(JavaClass type) {
-    return isOf(outermost(type), ".service", "Blocking");
+    return ONLY_IN_PRODUCTION.stream()
+        .anyMatch(name -> outermost(type).getName().equals(root + "." + name));
   }
 
   private static ArchCondition<JavaClass> useSomethingUnrepeatable() {
@@ -282,7 +293,9 @@ final class Rules {
       return access.getName().endsWith("Async")
           && !access.getDescription().contains("java.util.concurrent.Executor");
     }
-    return (creates && HASH_ORDERED.contains(owner))
+    // The keys of these requests are numbers, whose order is the same in each run.
+    boolean hasNumbers = access.getOriginOwner().getSimpleName().equals("PendingRequests");
+    return (creates && HASH_ORDERED.contains(owner) && !hasNumbers)
         || CLOCKS_AND_THREADS.contains(owner)
         || UNREPEATABLE.contains(owner + "." + access.getName());
   }

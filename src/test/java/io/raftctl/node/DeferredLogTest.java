@@ -3,6 +3,7 @@ package io.raftctl.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
@@ -28,7 +29,7 @@ class DeferredLogTest {
   @BeforeEach
   void open() throws IOException {
     stored = openStored();
-    log = new DeferredLog(stored);
+    log = new DeferredLog(stored, NodeSetup.DEFERRED_BYTES, NodeClock.SYSTEM);
   }
 
   private LogStore openStored() throws IOException {

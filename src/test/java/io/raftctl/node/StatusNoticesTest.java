@@ -3,6 +3,7 @@ package io.raftctl.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.NodeLog;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import java.util.ArrayList;
@@ -38,7 +39,8 @@ class StatusNoticesTest {
     for (String id : awaited) {
       nodes.add(new NodeId(id));
     }
-    new StatusNotices(listener, listener.log(), new NodeCounters()).noticeAwaitedTerms(nodes);
+    new StatusNotices(listener, listener.log(), new NodeCounters(NodeClock.SYSTEM))
+        .noticeAwaitedTerms(nodes);
     return lines.getLast();
   }
 

@@ -1,5 +1,6 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.node.values.Cleaning;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
@@ -9,6 +10,7 @@ import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +29,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A snapshot is due when the log since the last one has the configured size, and is long enough to
 /// be worth the writes: as long as the last snapshot, or four times as long as the last checkpoint.
-/// While a peer catches up, only the first rule counts, so that a transfer has time to finish.
+/// While a peer catches up, only the first rule counts, so that a transfer has time to finish. A
+/// snapshot also **frees space** on request, if the disk is nearly full, or if most of the value
+/// files have been unused for a while. It then replaces both older snapshots and the log, so that
+/// cleaned files can be removed at once. If the free space is too small to clean all files, such
+/// snapshots follow each other as long as they free some.
 ///
 /// If a snapshot cannot be written, the log stays as it was, and the node tries again.
 public final class SnapshotSaver {
@@ -39,6 +45,15 @@ public final class SnapshotSaver {
   private static final int UPKEEP_TICKS = 50;
 
   private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 4;
+
+  /// A disk is nearly full if it has no space for so many value files and two checkpoints.
+  private static final int FREE_FILES_MIN = 6;
+
+  /// The usual snapshots leave value files of twice the size of the data, and about so many more.
+  private static final int SURPLUS_FILES_MAX = 6;
+
+  /// The time after a snapshot from which unused values cause another one: 15 s by default.
+  private static final int IDLE_TICKS = 1000;
 
   private final NodeStorage storage;
   private final SnapshotStore store;
@@ -59,6 +74,14 @@ public final class SnapshotSaver {
   private long fileBytes;
 
   private int ticks;
+  private long ticksSinceJob;
+
+  /// Whether entries were applied since the last snapshot that has freed space, or there was none.
+  private boolean hasChanged = true;
+
+  /// Whether the next snapshot frees space, and is due at once.
+  private volatile boolean isSpaceWanted;
+
   private boolean isUpkeepDue;
   private volatile boolean saving;
 
@@ -81,11 +104,11 @@ public final class SnapshotSaver {
   /// @param isRequested whether it is retried after a failure
   /// @param defragmented the requests that it answers; usually none
   private record Job(
-      ValueStore.Round round, boolean isRequested, List<CompletableFuture<Void>> defragmented) {
-    boolean defragments() {
-      return !defragmented.isEmpty();
-    }
-  }
+      ValueStore.Round round,
+      boolean isRequested,
+      boolean freesSpace,
+      Cleaning cleaning,
+      List<CompletableFuture<Void>> defragmented) {}
 
   /// @param report takes a line about a failure
   SnapshotSaver(
@@ -111,44 +134,83 @@ public final class SnapshotSaver {
       BooleanSupplier isPeerCatchingUp,
       Consumer<Consumer<@Nullable AppliedState>> state) {
     bytes += newBytes;
+    hasChanged |= newBytes > 0;
     if (saving) {
       return;
     }
+    measureNewest();
     if (isUpkeepDue) {
       isUpkeepDue = false;
       upkeep(state);
     }
-    if (wanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
-      List<CompletableFuture<Void>> defragmented = new ArrayList<>();
-      while (!defragmentations.isEmpty()) {
-        defragmented.add(defragmentations.remove());
-      }
-      Job job = new Job(values.beginRound(), wanted, defragmented);
+    if (wanted || isSpaceWanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
+      Job job = nextJob();
       saving = true;
       wanted = false;
+      isSpaceWanted = false;
+      hasChanged &= !job.freesSpace;
       bytes = 0;
+      ticksSinceJob = 0;
       state.accept(now -> saveInBackground(now, job));
     }
+  }
+
+  private Job nextJob() {
+    List<CompletableFuture<Void>> defragmented = new ArrayList<>();
+    while (!defragmentations.isEmpty()) {
+      defragmented.add(defragmentations.remove());
+    }
+    Cleaning cleaning = Cleaning.THOROUGH;
+    if (defragmented.isEmpty()) {
+      cleaning = isNearlyFull() ? Cleaning.URGENT : Cleaning.SPARSE;
+    }
+    return new Job(
+        values.beginRound(),
+        wanted,
+        isSpaceWanted || cleaning != Cleaning.SPARSE,
+        cleaning,
+        defragmented);
+  }
+
+  private boolean isNearlyFull() {
+    return values.isUsed()
+        && values.freeBytes()
+            < (long) FREE_FILES_MIN * values.options().fileBytes() + 2 * fileBytes;
+  }
+
+  private boolean hasManyUnusedValues(AppliedState state) {
+    long surplus = (long) SURPLUS_FILES_MAX * values.options().fileBytes();
+    return state.state().machine() instanceof KeySpace keys
+        && values.files().bytes() > 2 * keys.bytes() + surplus;
   }
 
   private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
     if (isCheckpointWanted && !failed) {
       state.accept(now -> wanted |= now != null && allowsCheckpoint(now));
     }
+    if (values.isUsed() && hasChanged && ticksSinceJob >= IDLE_TICKS) {
+      state.accept(now -> isSpaceWanted |= now != null && hasManyUnusedValues(now));
+    }
     if (!values.files().unused().isEmpty()) {
       environment.saving().execute(this::removeUnusedValues); // Their last reader has ended.
     }
   }
 
-  private boolean isDue(BooleanSupplier isPeerCatchingUp) {
+  private void measureNewest() {
     List<Snapshot> held = store.snapshots();
-    if (bytes < storage.snapshotBytes() || held.isEmpty()) {
-      return bytes >= storage.snapshotBytes();
-    }
-    if (!held.getLast().equals(measured)) {
+    if (!held.isEmpty() && !held.getLast().equals(measured)) {
       measured = held.getLast();
       wholeBytes = store.wholeBytes(measured);
       fileBytes = store.fileBytes(measured);
+    }
+  }
+
+  private boolean isDue(BooleanSupplier isPeerCatchingUp) {
+    if (bytes >= Math.max(values.options().fileBytes() / 2, fileBytes) && isNearlyFull()) {
+      return true;
+    }
+    if (bytes < storage.snapshotBytes() || store.snapshots().isEmpty()) {
+      return bytes >= storage.snapshotBytes();
     }
     return bytes >= wholeBytes
         || (bytes >= LOG_BYTES_PER_CHECKPOINT_BYTE * fileBytes && !isPeerCatchingUp.getAsBoolean());
@@ -157,6 +219,7 @@ public final class SnapshotSaver {
   /// Counts a tick, and repeats a request that failed a while ago.
   public void tick() {
     isUpkeepDue |= ++ticks % UPKEEP_TICKS == 0;
+    ticksSinceJob++;
     ticksSinceFailure = failed && !saving ? ticksSinceFailure + 1 : 0;
     if (ticksSinceFailure >= RETRY_TICKS) {
       failed = false;
@@ -239,6 +302,9 @@ public final class SnapshotSaver {
   private void ended(Job job, @Nullable IOException failure) {
     failed = failure != null && (job.isRequested || failed);
     saving = false;
+    if (isSpaceWanted) {
+      values.wakeLoop();
+    }
     for (CompletableFuture<Void> request : job.defragmented) {
       var _ = failure == null ? request.complete(null) : request.completeExceptionally(failure);
     }
@@ -248,7 +314,7 @@ public final class SnapshotSaver {
   private @Nullable IOException trySave(AppliedState state, Job job) {
     try {
       values.dropUnused(state.state().machine(), job.round, store.valueFiles());
-      boolean isWanted = job.defragments() || (isCheckpointWanted && allowsCheckpoint(state));
+      boolean isWanted = job.freesSpace || (isCheckpointWanted && allowsCheckpoint(state));
       if (newest() < state.last().index() + (isWanted && state.last().index() > 0 ? 1 : 0)) {
         save(state, job);
       }
@@ -264,7 +330,10 @@ public final class SnapshotSaver {
 
   private void save(AppliedState state, Job job) throws IOException {
     values.write();
-    Set<Integer> needed = values.clean(state.state().machine(), job.round, job.defragments());
+    long valueBytes = values.files().bytes();
+    ValueStore.Cleaned cleaned =
+        values.clean(state.state().machine(), job.round, job.cleaning, fileBytes);
+    Set<Integer> needed = cleaned.needed();
     if (!needed.isEmpty() && allowsCheckpoint(state)) {
       values.sync();
       store.saveCheckpoint(state.last(), state.configuration(), state::writeCheckpoint);
@@ -275,9 +344,9 @@ public final class SnapshotSaver {
     if (allowsCheckpoint(state) && newest() == state.last().index()) {
       isCheckpointWanted = false;
     }
-    store.removeAllBut(job.defragments() ? 1 : 2);
+    store.removeAllBut(job.freesSpace ? 1 : 2);
     environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
-    if (job.defragments()) {
+    if (job.freesSpace) {
       environment.inbox().accept(new Input.CompactLog());
     }
     if (store.receiver().isOutdated()) {
@@ -286,6 +355,12 @@ public final class SnapshotSaver {
     needed.addAll(store.valueFiles());
     values.files().keepOnly(needed, job.round.number());
     removeUnusedValues();
+    values.measureFreeSpace();
+    if (job.freesSpace && !cleaned.isComplete() && values.files().bytes() < valueBytes) {
+      defragmentations.addAll(job.defragmented);
+      job.defragmented.clear();
+      isSpaceWanted = true;
+    }
   }
 
   private static boolean allowsCheckpoint(AppliedState state) {

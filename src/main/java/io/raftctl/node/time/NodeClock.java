@@ -24,6 +24,11 @@ public interface NodeClock {
   /// Converts a time of this clock to `System.nanoTime`.
   long systemNanos(long nanos);
 
+  /// The time for measuring durations, which injected faults do not change.
+  default long steadyNanos() {
+    return System.nanoTime();
+  }
+
   /// The machine's wall clock, in nanoseconds since 1970. Unlike the monotonic clocks, it continues
   /// while the machine is suspended, and it can be set.
   default long wallNanos() {

@@ -8,6 +8,7 @@ import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -24,6 +25,10 @@ public final class CorruptValues {
   private final ValueStore.Environment environment;
   private final NavigableSet<ValuePlace> places = new ConcurrentSkipListSet<>();
 
+  /// The corrupt values that a request or a command has tried to read since the last
+  /// [#takeAwaited].
+  private final NavigableSet<ValuePlace> awaited = new ConcurrentSkipListSet<>();
+
   /// The files whose other values were read since their first corrupt one was found.
   private final Set<Integer> checkedFiles = new ConcurrentSkipListSet<>();
 
@@ -36,11 +41,16 @@ public final class CorruptValues {
   }
 
   /// Handles a failed read, and returns the exception for the reader.
-  UnreadableValueException failed(ValuePlace place, IOException cause) {
+  ///
+  /// @param isAwaited false if the read was only a check
+  UnreadableValueException failed(ValuePlace place, IOException cause, boolean isAwaited) {
     if (!files.has(place.file())) {
       return new UnreadableValueException("a value was compacted while it was being read");
     }
     if (cause instanceof CorruptValueException corrupt) {
+      if (isAwaited) {
+        awaited.add(place);
+      }
       found(corrupt);
       return new UnreadableValueException("a value is corrupt on the disk of this node");
     }
@@ -108,6 +118,16 @@ public final class CorruptValues {
     return found;
   }
 
+  /// Removes the pairs from a list that a reader has needed since the last call, and returns them.
+  public List<KeyValue> takeAwaited(Collection<KeyValue> pairs) {
+    List<KeyValue> taken = new ArrayList<>();
+    if (!awaited.isEmpty()) {
+      pairs.removeIf(pair -> awaited.contains(placeOf(pair)) && taken.add(pair));
+      awaited.clear();
+    }
+    return taken;
+  }
+
   /// Reads the value of a pair again, because an error may have been temporary.
   ///
   /// @return whether it is intact
@@ -122,7 +142,8 @@ public final class CorruptValues {
     return true;
   }
 
-  /// Overwrites the corrupt value of a pair with the copy of a peer. It waits for the disk.
+  /// Overwrites the corrupt value of a pair with the copy of a peer. It waits for the disk, and
+  /// [ValueFiles#syncRepairs] makes it durable.
   ///
   /// @return false if the copy is another value
   public boolean repair(KeyValue pair, byte[] copy) throws IOException {
@@ -142,6 +163,7 @@ public final class CorruptValues {
 
   private void forget(ValuePlace place) {
     places.remove(place);
+    awaited.remove(place);
     changes.incrementAndGet();
     environment.wake().run();
   }

@@ -93,7 +93,9 @@ final class DiskValue implements LargeValue {
   /// Reads the value only to request its repair if it is corrupt.
   void check() {
     try {
-      var _ = open();
+      if (isWritten()) {
+        var _ = fromFile(ValueReader::open, false);
+      }
     } catch (UnreadableValueException e) {
       // The failed read has done that, unless the value is no longer needed.
     }
@@ -105,6 +107,10 @@ final class DiskValue implements LargeValue {
   }
 
   private <T> T fromFile(Read<T> read) {
+    return fromFile(read, true);
+  }
+
+  private <T> T fromFile(Read<T> read, boolean isAwaited) {
     while (true) {
       ValuePlace place = place();
       try {
@@ -112,7 +118,7 @@ final class DiskValue implements LargeValue {
       } catch (IOException e) {
         // The value may have moved during the read, and its old file may be gone.
         if (place.equals(place())) {
-          throw store.corrupt().failed(place, e);
+          throw store.corrupt().failed(place, e, isAwaited);
         }
       }
     }

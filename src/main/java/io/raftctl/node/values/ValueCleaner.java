@@ -18,14 +18,17 @@ import java.util.stream.Stream;
 /// Frees the space of old values: it copies the remaining values of sparse files to other files, so
 /// that the sparse ones can be removed. For one thread.
 ///
-/// It takes the emptiest files first, and stops as soon as the files are at most twice as large as
-/// their values. So it copies less than it frees, and usually much less.
+/// A file can be removed only after the next checkpoint. So one cleaning copies no more than its
+/// budget of free space, from the emptiest files first.
 final class ValueCleaner {
   /// Each start of the node leaves a short file. Files below this part of the usual size are
   /// merged, once there are [#SHORT_FILES_MAX] of them.
   private static final int SHORT_FILE_DIVISOR = 8;
 
   private static final int SHORT_FILES_MAX = 8;
+
+  /// See [Cleaning#URGENT].
+  private static final int URGENT_UNUSED_DIVISOR = 8;
 
   private final ValueFiles files;
   private final ValueOptions options;
@@ -51,7 +54,7 @@ final class ValueCleaner {
 
   /// See [ValueStore#clean]. A corrupt value stays in its place, and so do all values once the disk
   /// is full.
-  SortedSet<Integer> clean(List<DiskValue> live, long round, boolean isThorough) {
+  ValueStore.Cleaned clean(List<DiskValue> live, long round, Cleaning cleaning, long budgetBytes) {
     SortedMap<Integer, Long> liveBytes = liveBytes(live);
     List<Usage> candidates = new ArrayList<>();
     files
@@ -63,13 +66,23 @@ final class ValueCleaner {
                 candidates.add(new Usage(file, bytes, used));
               }
             });
-    SortedSet<Integer> emptied = isThorough ? withUnusedBytes(candidates) : sparse(candidates);
-    emptied.addAll(toMerge(candidates));
+    candidates.sort(Comparator.comparingDouble(it -> (double) it.liveBytes / (it.bytes + 1)));
+    SortedSet<Integer> wanted = choose(candidates, cleaning);
+    wanted.addAll(toMerge(candidates));
+    SortedSet<Integer> emptied = new TreeSet<>();
+    long bytesLeft = budgetBytes;
+    for (Usage usage : candidates) {
+      if (wanted.contains(usage.file) && usage.liveBytes <= bytesLeft) {
+        emptied.add(usage.file);
+        bytesLeft -= usage.liveBytes;
+      }
+    }
+    boolean isComplete = emptied.equals(wanted);
     if (emptied.isEmpty()) {
-      return new TreeSet<>(liveBytes.keySet());
+      return new ValueStore.Cleaned(new TreeSet<>(liveBytes.keySet()), isComplete);
     }
     move(live.stream().filter(value -> emptied.contains(value.file())).toList());
-    return new TreeSet<>(liveBytes(live).keySet());
+    return new ValueStore.Cleaned(new TreeSet<>(liveBytes(live).keySet()), isComplete);
   }
 
   private static SortedMap<Integer, Long> liveBytes(List<DiskValue> live) {
@@ -78,13 +91,19 @@ final class ValueCleaner {
     return bytes;
   }
 
-  private static SortedSet<Integer> withUnusedBytes(List<Usage> candidates) {
-    return numbers(candidates.stream().filter(usage -> usage.unusedBytes() > 0));
+  private static SortedSet<Integer> choose(List<Usage> candidates, Cleaning cleaning) {
+    return switch (cleaning) {
+      case SPARSE -> sparse(candidates);
+      case URGENT ->
+          numbers(
+              candidates.stream()
+                  .filter(it -> it.unusedBytes() > it.bytes / URGENT_UNUSED_DIVISOR));
+      case THOROUGH -> numbers(candidates.stream().filter(it -> it.unusedBytes() > 0));
+    };
   }
 
   private static SortedSet<Integer> sparse(List<Usage> candidates) {
     long excess = candidates.stream().mapToLong(it -> it.unusedBytes() - it.liveBytes).sum();
-    candidates.sort(Comparator.comparingDouble(it -> (double) it.liveBytes / (it.bytes + 1)));
     SortedSet<Integer> chosen = new TreeSet<>();
     for (Iterator<Usage> next = candidates.iterator(); excess > 0; ) {
       Usage emptiest = next.next();

@@ -67,6 +67,7 @@ public final class ValueStore implements Values, AutoCloseable {
   private final AtomicBoolean isWritePlanned = new AtomicBoolean();
   private volatile boolean isUsed;
   private volatile boolean isDiskFull;
+  private volatile long freeBytes = Long.MAX_VALUE;
   private int ticks;
 
   /// The value that was kept last, or null. Owned by the loop's thread.
@@ -164,6 +165,7 @@ public final class ValueStore implements Values, AutoCloseable {
 
   private void writePlanned() {
     isWritePlanned.set(false);
+    measureFreeSpace();
     try {
       write();
     } catch (NoRoomException e) {
@@ -254,13 +256,36 @@ public final class ValueStore implements Values, AutoCloseable {
     }
   }
 
+  /// @param needed the files that have values of the state after a cleaning
+  /// @param isComplete whether the free space was enough for all chosen files
+  public record Cleaned(SortedSet<Integer> needed, boolean isComplete) {}
+
   /// Moves the values of a state out of sparse files. It waits for the disk, and only the thread
   /// that saves snapshots calls it.
   ///
-  /// @param isThorough whether a file counts as sparse if it has any unused byte
-  /// @return the files that have values of the state afterwards
-  public SortedSet<Integer> clean(StateMachine.State state, Round round, boolean isThorough) {
-    return cleaner.clean(valuesOf(state), round.number, isThorough);
+  /// @param reservedBytes the space that the next checkpoint needs. The copies take at most half of
+  ///   the rest, and leave the other half to new entries and values
+  public Cleaned clean(
+      StateMachine.State state, Round round, Cleaning cleaning, long reservedBytes) {
+    return cleaner.clean(
+        valuesOf(state), round.number, cleaning, (files.freeBytes() - reservedBytes) / 2);
+  }
+
+  /// The files that have values of a state now. It takes time for each key.
+  public Set<Integer> filesOf(StateMachine.State state) {
+    Set<Integer> numbers = new TreeSet<>();
+    state.forEachLargeValue(value -> numbers.add(((DiskValue) value).file()));
+    return numbers;
+  }
+
+  /// The free space on the disk at the last [#measureFreeSpace].
+  public long freeBytes() {
+    return freeBytes;
+  }
+
+  /// It may wait for the disk.
+  public void measureFreeSpace() {
+    freeBytes = files.freeBytes();
   }
 
   private List<DiskValue> valuesOf(StateMachine.State state) {

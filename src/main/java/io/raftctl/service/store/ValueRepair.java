@@ -3,6 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.api.EtcdError;
 import io.raftctl.api.NodeLog;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.values.CorruptValues;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Background;
@@ -20,8 +21,10 @@ import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It asks for the key with a stale read, which nodes of every release with revisions answer, also
 /// without a leader. A copy counts only if it has the length and the checksum of the lost value.
+/// Values that a reader waits for come first. A leader whose next command needs one transfers its
+/// leadership, so that the other nodes keep taking writes.
 ///
 /// The peers may have compacted a value that this node needs for its next command. Then only a
 /// snapshot helps, and the node stops, so that its next start requests one.
@@ -63,14 +68,16 @@ final class ValueRepair {
   private Duration pause = PAUSE_MIN;
   private String lastWarning = "";
 
-  /// The values that this pass could not repair. The next round takes those after them.
-  private int skipped;
+  /// The values that this pass has not requested yet.
+  private final Deque<KeyValue> remaining = new ArrayDeque<>();
+
+  /// The number of values that this pass has repaired.
+  private int repaired;
 
   /// A value of this pass that a peer has compacted, and one that no peer has sent; or null.
   private @Nullable KeyValue compacted;
 
   private @Nullable KeyValue missing;
-  private boolean hasRepaired;
 
   /// In the order of their priority.
   private enum Outcome {
@@ -93,7 +100,7 @@ final class ValueRepair {
   /// Starts the repair unless it is running. Any thread may call this.
   void request() {
     if (isRunning.compareAndSet(false, true)) {
-      background.soon(this::round);
+      background.soon(this::beginPass);
     }
   }
 
@@ -105,12 +112,25 @@ final class ValueRepair {
     return (KeySpace) store.state();
   }
 
+  private void beginPass() {
+    handOverIfBlocked();
+    corrupt().checkNeighbours(keys());
+    remaining.addAll(corrupt().in(this::keys));
+    round();
+  }
+
+  private void handOverIfBlocked() {
+    if (node.status().leads() && store.needsCorruptValue()) {
+      node.request(new NodeRequest.Transfer(null), TIMEOUT, _ -> {});
+    }
+  }
+
   private void round() {
     if (node.halted() != null) {
       return;
     }
-    corrupt().checkNeighbours(keys());
-    List<KeyValue> wanted = next(corrupt().in(this::keys));
+    handOverIfBlocked();
+    List<KeyValue> wanted = next();
     if (wanted.isEmpty()) {
       endPass();
       return;
@@ -121,15 +141,14 @@ final class ValueRepair {
             .whenComplete((_, _) -> background.soon(() -> ended(wanted, outcomes)));
   }
 
-  private List<KeyValue> next(List<KeyValue> all) {
+  private List<KeyValue> next() {
+    corrupt().takeAwaited(remaining).forEach(remaining::addFirst);
 
     List<KeyValue> taken = new ArrayList<>();
     long bytes = 0;
-    for (KeyValue pair : all.stream().skip(skipped).limit(ROUND_VALUES_MAX).toList()) {
-      if (bytes < ROUND_BYTES_MAX) {
-        taken.add(pair);
-        bytes += pair.valueLength();
-      }
+    while (!remaining.isEmpty() && taken.size() < ROUND_VALUES_MAX && bytes < ROUND_BYTES_MAX) {
+      taken.add(remaining.removeFirst());
+      bytes += taken.getLast().valueLength();
     }
     return taken;
   }
@@ -195,7 +214,7 @@ final class ValueRepair {
   }
 
   private void ended(List<KeyValue> wanted, List<CompletableFuture<Outcome>> outcomes) {
-    int repaired = 0;
+
     for (int at = 0; at < wanted.size(); at++) {
       switch (outcomes.get(at).join()) {
         case REPAIRED -> repaired++;
@@ -203,17 +222,19 @@ final class ValueRepair {
         case FAILED -> missing = wanted.get(at);
       }
     }
-    skipped += wanted.size() - repaired;
-    if (repaired > 0) {
-      hasRepaired = true;
-      log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
+    try {
+      Objects.requireNonNull(node.values()).files().syncRepairs();
+    } catch (IOException e) {
+      warn("cannot repair a value: " + e.getMessage());
     }
     round();
   }
 
   /// Called when each corrupt value was requested once.
   private void endPass() {
-    if (!hasRepaired && compacted != null && store.needsCorruptValue()) {
+    if (repaired > 0) {
+      log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
+    } else if (compacted != null && store.needsCorruptValue()) {
       Objects.requireNonNull(node.saver()).abandonState(lost(compacted));
       return;
     }
@@ -222,12 +243,12 @@ final class ValueRepair {
           "no peer has sent an intact copy of the value of %s; see docs/operate/repair.md"
               .formatted(name(missing)));
     }
-    boolean hasFailed = skipped > 0 && !hasRepaired;
+    boolean hasFailed = repaired == 0 && (compacted != null || missing != null);
     pause = hasFailed ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MIN;
-    skipped = 0;
+    repaired = 0;
     compacted = null;
     missing = null;
-    hasRepaired = false;
+
     background.after(
         pause,
         () -> {

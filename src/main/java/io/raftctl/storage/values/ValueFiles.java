@@ -5,15 +5,17 @@ import io.raftctl.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The value files of a data directory, `values-00000001` and so on. Any thread may call.
 ///
@@ -26,7 +28,7 @@ import java.util.regex.Pattern;
 /// - It was [released][#release] before the current round, so the later states have no value in it
 ///   that the state of this round lacks.
 /// - Neither the state of this round nor a checkpoint on the disk has a value in it.
-/// - No reader of an earlier state has [pinned][#pin] the files.
+/// - No reader of an earlier state has [pinned][#pin] it.
 public final class ValueFiles implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("values-([0-9]{8,9})");
   private static final long NEVER = Long.MAX_VALUE;
@@ -34,14 +36,16 @@ public final class ValueFiles implements AutoCloseable {
   private final Disk disk;
   private final ValueReader reader;
 
-  /// Held while a file is repaired or removed.
+  /// Held while files are repaired, marked as unused or removed.
   private final Object changing = new Object();
+
+  /// The files with repairs that are not synced yet. Guarded by `changing`.
+  private final NavigableMap<Integer, Disk.File> repairing = new TreeMap<>();
 
   // The fields below are guarded by this object, which is never held during input or output.
   private final NavigableMap<Integer, Usage> files = new TreeMap<>();
 
-  /// The number of pins by their round.
-  private final NavigableMap<Long, Integer> pins = new TreeMap<>();
+  private final Set<Pin> pins = new LinkedHashSet<>();
 
   private int lastNumber;
   private long round;
@@ -55,10 +59,41 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   /// Keeps the files of the current state, and of later ones, until it is closed.
-  public interface Pin extends AutoCloseable {
+  public final class Pin implements AutoCloseable {
+    private final long pinnedRound;
+    private volatile @Nullable Supplier<Set<Integer>> own;
+
+    /// The result of `own` at the last [#keepOnly]; null while the pin keeps all files.
+    private volatile @Nullable Set<Integer> kept;
+
+    private Pin(long pinnedRound) {
+      this.pinnedRound = pinnedRound;
+    }
+
+    /// Keeps only the files of one state from now on.
+    ///
+    /// @param filesOfState is asked again after each cleaning, which may have moved its values
+    public void narrowTo(Supplier<Set<Integer>> filesOfState) {
+      own = filesOfState;
+    }
+
+    private void refresh() {
+      Supplier<Set<Integer>> narrowed = own;
+      kept = narrowed == null ? null : narrowed.get();
+    }
+
+    private boolean keeps(int file, Usage usage) {
+      Set<Integer> only = kept;
+      return pinnedRound < usage.unusedRound && (only == null || only.contains(file));
+    }
+
     /// Repeating it is safe.
     @Override
-    void close();
+    public void close() {
+      synchronized (ValueFiles.this) {
+        pins.remove(this);
+      }
+    }
   }
 
   public ValueFiles(Disk disk) {
@@ -153,24 +188,31 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   public synchronized Pin pin() {
-    long pinned = round;
-    pins.merge(pinned, 1, Integer::sum);
-    AtomicBoolean isClosed = new AtomicBoolean();
-    return () -> {
-      if (isClosed.compareAndSet(false, true)) {
-        unpin(pinned);
-      }
-    };
+    Pin pin = new Pin(round);
+    pins.add(pin);
+    return pin;
   }
 
-  private synchronized void unpin(long pinned) {
-    pins.computeIfPresent(pinned, (_, count) -> count == 1 ? null : count - 1);
+  private synchronized List<Pin> pins() {
+    return List.copyOf(pins);
+  }
+
+  /// See [Disk#freeBytes].
+  public long freeBytes() {
+    return disk.freeBytes();
   }
 
   /// Marks the files for [#removeUnused].
   ///
   /// @param needed the files with values of the state of this round, or of any checkpoint
-  public synchronized void keepOnly(Set<Integer> needed, long round) {
+  public void keepOnly(Set<Integer> needed, long round) {
+    synchronized (changing) {
+      pins().forEach(Pin::refresh);
+      markUnused(needed, round);
+    }
+  }
+
+  private synchronized void markUnused(Set<Integer> needed, long round) {
     files.forEach(
         (number, usage) -> {
           if (usage.releasedRound < round && !needed.contains(number)) {
@@ -181,9 +223,10 @@ public final class ValueFiles implements AutoCloseable {
 
   /// The files that [#removeUnused] would remove now.
   public synchronized List<Integer> unused() {
-    long oldestReader = pins.isEmpty() ? round : pins.firstKey();
+
     return files.entrySet().stream()
-        .filter(file -> file.getValue().unusedRound <= oldestReader)
+        .filter(file -> file.getValue().unusedRound <= round)
+        .filter(file -> pins.stream().noneMatch(pin -> pin.keeps(file.getKey(), file.getValue())))
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -212,7 +255,7 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   /// Writes a corrupt value again, in the place to which the checkpoints refer. A missing file is
-  /// created.
+  /// created. Until [#syncRepairs], a crash may make the value corrupt again.
   public void repair(ValuePlace place, byte[] value) throws IOException {
     assert place.matches(value) : "only the lost value belongs at " + place;
     String name = name(place.file());
@@ -220,18 +263,35 @@ public final class ValueFiles implements AutoCloseable {
       if (!has(place.file())) {
         return;
       }
-      try (Disk.File file = disk.list().contains(name) ? disk.open(name) : disk.create(name)) {
-        BlockWriter.overwrite(file, ByteBuffer.wrap(value), place.offset());
-        file.sync();
-        grown(place.file(), file.size());
+      Disk.File file = repairing.get(place.file());
+      if (file == null) {
+        file = disk.list().contains(name) ? disk.open(name) : disk.create(name);
+        repairing.put(place.file(), file);
+        reader.forget(place.file()); // It may have an older file of this name open.
       }
-      disk.syncDirectory();
-      reader.forget(place.file()); // It may have an older file of this name open.
+      BlockWriter.overwrite(file, ByteBuffer.wrap(value), place.offset());
+      grown(place.file(), file.size());
+    }
+  }
+
+  public void syncRepairs() throws IOException {
+    synchronized (changing) {
+      while (!repairing.isEmpty()) {
+        try (Disk.File file = repairing.pollFirstEntry().getValue()) {
+          file.sync();
+        }
+        disk.syncDirectory();
+      }
     }
   }
 
   @Override
   public void close() throws IOException {
     reader.close();
+    synchronized (changing) {
+      for (Disk.File file : repairing.values()) {
+        file.close();
+      }
+    }
   }
 }

@@ -363,6 +363,9 @@ class LargeValuesTest {
     node.values.corrupt().checkNeighbours(node.space());
 
     assertThat(node.values.corrupt().in(node::space)).hasSize(5);
+    assertThat(node.values.corrupt().takeAwaited(node.values.corrupt().in(node::space)))
+        .as("only the value that was read comes first")
+        .hasSize(1);
   }
 
   @Test

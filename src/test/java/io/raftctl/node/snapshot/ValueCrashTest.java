@@ -63,6 +63,7 @@ class ValueCrashTest {
       noteSaved(node);
     }
     var _ = node.values.corrupt().repair(node.get("key 1"), ValueNode.value(101).shared());
+    node.values.files().syncRepairs();
     node.receive(ofLeader);
     noteSaved(node);
     node.pass();

@@ -174,6 +174,13 @@ final class ValueNode {
     work();
   }
 
+  /// Ends a turn that has applied so many bytes of entries.
+  void applied(long entryBytes) {
+    work();
+    snapshots.saver().applied(entryBytes, () -> false, applier::state);
+    work();
+  }
+
   void snapshot() {
     snapshots.saver().want();
     endTurn();
@@ -189,7 +196,9 @@ final class ValueNode {
   CompletableFuture<Void> defragment() {
     CompletableFuture<Void> done = snapshots.saver().defragment();
     work();
-    endTurn();
+    for (int turn = 0; turn < 100 && !done.isDone(); turn++) {
+      endTurn();
+    }
     return done;
   }
 

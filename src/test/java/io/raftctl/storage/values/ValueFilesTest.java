@@ -70,6 +70,7 @@ class ValueFilesTest {
     assertThatThrownBy(() -> files.reader().read(place)).isInstanceOf(CorruptValueException.class);
 
     files.repair(place, VALUE);
+    files.syncRepairs();
 
     assertThat(files.reader().read(place)).isEqualTo(VALUE);
   }

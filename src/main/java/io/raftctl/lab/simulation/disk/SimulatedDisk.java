@@ -321,6 +321,11 @@ public final class SimulatedDisk implements Disk {
     filesSynced = new TreeMap<>(files);
   }
 
+  @Override
+  public long freeBytes() {
+    return bytesMax == Long.MAX_VALUE ? bytesMax : Math.max(0, bytesMax - used());
+  }
+
   /// The disk, as error messages name it.
   @Override
   public String toString() {

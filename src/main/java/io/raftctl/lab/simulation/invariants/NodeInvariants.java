@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.invariants;
 
+import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
@@ -35,10 +36,34 @@ public final class NodeInvariants {
   }
 
   /// Called after each turn.
-  public void check() {
+  ///
+  /// @param appended the entries of the turn
+  /// @param committed the commit index before the turn
+  /// @param isWritten whether no entry waits in memory
+  public void check(List<Entry> appended, long committed, boolean isWritten) {
+    if (!appended.isEmpty()) {
+      long first = appended.getFirst().index();
+      Violation.unless(
+          first > committed,
+          "committed prefix: node %s replaces entry %d, and knows that %d are committed",
+          raft.id(),
+          first,
+          committed);
+    }
+    if (isWritten) {
+      compareWithDisk();
+    }
+    if (!appended.isEmpty() || raft.leads()) {
+      QueuedBytes queues = raft.queues();
+      checkMatchIndexes(queues.peers());
+      checkQueues(queues, Entry.size(appended));
+    }
+  }
+
+  private void compareWithDisk() {
     EntryId baseNow = store.base();
     EntryId lastNow = raft.last();
-    boolean changed = store.turnBytes() > 0 || !baseNow.equals(base) || !lastNow.equals(last);
+    boolean changed = store.takeChanged() || !baseNow.equals(base) || !lastNow.equals(last);
     if (!(changed ? raft.logMatches(store.terms()) : store.last().equals(last))) {
       throw new Violation(
           "cache: node %s has different logs in memory and on disk, up to %s and %s"
@@ -46,11 +71,6 @@ public final class NodeInvariants {
     }
     base = baseNow;
     last = lastNow;
-    if (changed || raft.leads()) {
-      QueuedBytes queues = raft.queues();
-      checkMatchIndexes(queues.peers());
-      checkQueues(queues);
-    }
   }
 
   /// The match index of a peer never decreases within a term and never exceeds the leader's log.
@@ -72,10 +92,10 @@ public final class NodeInvariants {
       }
     }
     for (QueuedBytes.Peer peer : now) {
-      if (peer.matchIndex() > last.index()) {
+      if (peer.matchIndex() > raft.last().index()) {
         throw new Violation(
             "match index: leader %s records that %s has %d entries, but has only %d itself"
-                .formatted(raft.id(), peer.id(), peer.matchIndex(), last.index()));
+                .formatted(raft.id(), peer.id(), peer.matchIndex(), raft.last().index()));
       }
     }
     term = raft.term();
@@ -87,8 +107,8 @@ public final class NodeInvariants {
   /// their limits by one addition, because the limit is checked before it. The uncommitted entries
   /// may exceed theirs by two entries: a leader's own entries ignore it, and so does a command if
   /// nothing else is uncommitted.
-  private void checkQueues(QueuedBytes queues) {
-    bounded(queues.cacheBytes(), limits.cacheBytesMax() + store.turnBytes(), "in its cache", "");
+  private void checkQueues(QueuedBytes queues, long appendedBytes) {
+    bounded(queues.cacheBytes(), limits.cacheBytesMax() + appendedBytes, "in its cache", "");
     bounded(
         queues.uncommittedBytes(),
         limits.uncommittedBytesMax() + 2 * ENTRY_BYTES_MAX,

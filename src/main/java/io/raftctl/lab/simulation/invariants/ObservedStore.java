@@ -15,6 +15,7 @@ import io.raftctl.storage.WriteLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The real log with checks: every write is reported to [Safety], and after a crash the log is
@@ -40,11 +41,10 @@ public final class ObservedStore implements LogStore {
   /// The entries that were repaired since the last sync.
   private final List<Long> repaired = new ArrayList<>();
 
-  /// The bytes written in the current turn.
-  private long turnBytes;
+  /// Whether entries were written since the last [#takeChanged].
+  private boolean isChanged;
 
-  /// The commit index at the beginning of the turn; it never decreases until the node stops.
-  private long committed;
+  private UnaryOperator<HardState> shown = UnaryOperator.identity();
 
   /// Checks the recovered log.
   public ObservedStore(NodeId node, LogStore log, DurableModel durable, Safety safety) {
@@ -128,20 +128,20 @@ public final class ObservedStore implements LogStore {
     return (int) (index - base.index()) - 1;
   }
 
-  /// A turn of the node begins.
-  public void turnBegins(long commitIndex) {
-    committed = commitIndex;
-    turnBytes = 0;
+  boolean takeChanged() {
+    boolean was = isChanged;
+    isChanged = false;
+    return was;
   }
 
-  /// The size of all entries written since the last turn began.
-  long turnBytes() {
-    return turnBytes;
+  /// Lets an injected bug change the term and vote that the node reads.
+  public void showHardState(UnaryOperator<HardState> change) {
+    shown = change;
   }
 
   @Override
   public HardState hardState() {
-    return log.hardState();
+    return shown.apply(log.hardState());
   }
 
   @Override
@@ -181,19 +181,13 @@ public final class ObservedStore implements LogStore {
   public void write(@Nullable HardState hardState, List<Entry> entries) {
     if (!entries.isEmpty()) {
       long first = entries.getFirst().index();
-      Violation.unless(
-          first > committed,
-          "committed prefix: node %s replaces entry %d, and knows that %d are committed",
-          node,
-          first,
-          committed);
+      isChanged = true;
       durable.overwritten(entries.stream().map(Entry::id).toList());
       ids.subList(place(first), ids.size()).clear();
       configurations.tailMap(first, true).clear();
       for (Entry entry : entries) {
         safety.entryWritten(node, entry, lastWritten());
         add(entry);
-        turnBytes += entry.size();
       }
     }
     log.write(hardState, entries);

@@ -72,7 +72,7 @@ final class DiskRot {
     }
   }
 
-  /// May change a byte of a value file, or remove the file.
+  /// May change a byte of some value files, or remove them.
   ///
   /// @param checkpoint the last entry of the newest snapshot
   /// @return whether it has done so

@@ -65,4 +65,9 @@ final class MachineClock implements NodeClock {
   public long wallNanos() {
     return 1_000 * world.nowMicros();
   }
+
+  @Override
+  public long steadyNanos() {
+    return 1_000 * world.nowMicros();
+  }
 }

@@ -12,56 +12,45 @@ import io.raftctl.lab.simulation.invariants.TurnWork;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.node.Answer;
-import io.raftctl.node.Applier;
-import io.raftctl.node.AsyncApplier;
-import io.raftctl.node.InlineApplier;
-import io.raftctl.node.Node;
+import io.raftctl.node.AssembledNode;
+import io.raftctl.node.NodeExecutors;
+import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
-import io.raftctl.node.NodeStatus;
-import io.raftctl.node.PendingRequests;
+import io.raftctl.node.NodeSetup;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
-import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.Memory;
-import io.raftctl.node.space.MemoryGuard;
-import io.raftctl.node.time.LeaseClock;
-import io.raftctl.node.time.PeerDistances;
-import io.raftctl.node.time.Ticks;
 import io.raftctl.node.values.ValueOptions;
-import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
-import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
-import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.service.peers.Peering;
-import io.raftctl.statemachine.session.SessionMachine;
-import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RoundTrips;
+import io.raftctl.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated node from one start to its next crash: the production code of loop and storage, and
+/// A simulated node from one start to its next crash: the [AssembledNode] of production, and
 /// substitutes for its threads.
 public final class NodeRun implements AutoCloseable {
   private static final int INTRODUCTION_TICKS = 50;
@@ -80,8 +69,7 @@ public final class NodeRun implements AutoCloseable {
   /// Draws durations.
   private final RandomGenerator random;
 
-  private final PendingRequests pending;
-  private final List<Input> inbox = new ArrayList<>();
+  private final AssembledNode assembled;
   private final ObservedStore store;
   private final NodeStorage storage;
   final NodeLoop loop;
@@ -95,16 +83,11 @@ public final class NodeRun implements AutoCloseable {
 
   private final SimulatedConnections connections;
 
-  /// The members after the last turn.
-  private Configuration members;
-
   /// The snapshots that were compared with those of the other nodes.
   private List<Snapshot> held = List.of();
 
   private final RoundTrips roundTrips = new RoundTrips();
-  private final PeerDistances distances;
-  private final LeaseClock leaseClock;
-  private final Ticks ticks;
+  private final TurnChecks checks = new TurnChecks();
 
   /// The time of the next wake-up for a tick, if no input comes before.
   private long wakeMicros = NEVER;
@@ -114,9 +97,10 @@ public final class NodeRun implements AutoCloseable {
 
   private boolean turnPlanned;
   private boolean stepPlanned;
-  private BooleanSupplier step = () -> false;
-  private long syncWanted;
-  private boolean syncing;
+  private boolean hasInput;
+
+  /// The time that the current sync of the log takes after its write.
+  private long syncMicros;
 
   /// The node's background tasks, in two queues. Those of a queue run one after another.
   private final Deque<Runnable> saving = new ArrayDeque<>();
@@ -134,85 +118,71 @@ public final class NodeRun implements AutoCloseable {
     this.random = node.random();
     connections = new SimulatedConnections(node, this);
     served = new ObservedNode(node, this);
-    pending = served.pending();
+
     RaftConfig config = config();
     LogStore log = world.injectedBug().store(node.openLog());
     EntryId saved = world.safety().disk(id).base();
     store = new ObservedStore(id, log, world.safety().disk(id), world.safety());
     node.recovered(store.hardState());
+    store.showHardState(world.injectedBug()::recovered);
     SnapshotStore snapshotStore = node.openSnapshots();
     storage = new NodeStorage(store, snapshotStore, world.config().core().snapshotBytes());
-    SessionTable sessions = new SessionTable(world.config().core().sessions());
+
     work = new TurnWork(id, config.limits().messageBytesMax());
     ObservedMachine observed = new ObservedMachine(node, work);
-    SessionMachine machine = new SessionMachine(observed, sessions);
-    machine.replyRule((at, run) -> observed.passed(at, run.get()));
-    NodeLog notes = line -> world.note(id, id + ": " + line);
-    ValueStore values =
-        new ValueStore(
-            snapshotStore.values(),
-            world.config().core().appliesAsync() ? NO_VALUE_FILES : world.config().core().values(),
-            new ValueStore.Environment(
-                this::onPageCache,
-                this::onPageCache,
-                this::planTurn,
-                served::foundCorruptValue,
-                notes));
-    NodeStorage.Recovered applied = storage.recover(machine, values);
-    world.safety().recovered(id, applied.last(), saved);
-    HardState hardState = world.injectedBug().recovered(store.hardState());
-    Rules rules = world.injectedBug().rules(id);
-    Raft raft =
-        new Raft(config, hardState, store, storage.held(), applied.members(), ofCore, rules);
-    node.commandLine().requireFit(raft, node.storage().toString());
-    boolean isExternal = world.config().core().appliesAsync();
-    Applier applier =
-        isExternal
-            ? asyncApplier(machine, applied, observed)
-            : new InlineApplier(machine, pending, applied);
+    NodeSetup setup = setup(config, observed);
+    assembled =
+        new AssembledNode(
+            served, setup, storage, new Network(), observed, executors(), ofCore, checks);
+    loop = assembled.loop();
+    ReplyGate replies = setup.replies();
+    assembled
+        .sessions()
+        .replyRule(
+            (at, run) -> observed.passed(at, replies == null ? run.get() : replies.reply(at, run)));
+    world.safety().recovered(id, loop.applier().applied(), saved);
+    node.commandLine().requireFit(loop.raft(), node.storage().toString());
     turnCoverage = new TurnCoverage(world.coverage());
-    invariants = new NodeInvariants(raft, store, config.limits());
-    Snapshots.Environment threads =
-        new Snapshots.Environment(
-            action -> inBackground(saving, action),
-            action -> inBackground(moving, action),
-            _ -> {}, // A load would block, so `moving` runs it after the last part.
-            this::send,
-            this::arrive,
-            notes);
-    Snapshots snapshots = new Snapshots(id, storage, machine, values, threads);
-    MemoryGuard memory =
-        new MemoryGuard(
-            new Memory(1000, node::memoryPermille),
-            () -> 0,
-            command -> world.keepsHistory() && observed.frees(command));
-    loop = new NodeLoop(raft, store, this::sync, this::send, pending, applier, snapshots, memory);
-    long begun = node.clock().micros() - random.nextLong(node.tickMicros());
-    ticks = new Ticks(1_000 * node.tickMicros(), 1_000 * begun);
-    leaseClock = new LeaseClock(node.clock(), 1_000 * node.tickMicros());
-    distances = new PeerDistances(config, Duration.ofNanos(1_000 * node.tickMicros()), notes);
-    members = raft.members();
-    // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
-    Duration tick = Duration.ofNanos(1_000 * NodeConfig.TICK_MICROS);
-    served.begin(
-        new Node.Parts(
-            loop,
-            machine,
-            observed,
-            store,
-            tick,
-            true,
-            this::offer,
-            this::arrive,
-            () -> Duration.ZERO),
-        NodeStatus.of(loop, null));
-    services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
+    invariants = new NodeInvariants(loop.raft(), store, config.limits());
+    services = new SimulatedServices(node, this, replies == null ? observed.keys() : null);
     peering().known().connect(connections);
-    peering().known().follow(members);
+    assembled.begin();
+    assembled.startTicksAt(1_000 * (node.clock().micros() - random.nextLong(node.tickMicros())));
+  }
+
+  private NodeSetup setup(RaftConfig config, ObservedMachine observed) {
+    NodeConfig core = world.config().core();
+    return new NodeSetup(
+        config,
+        world.injectedBug().rules(id),
+        Duration.ofNanos(1_000 * node.tickMicros()),
+        true, // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
+        NodeSetup.INBOX_BYTES_MAX,
+        core.segmentBytes() / 4,
+        core.sessions(),
+        core.appliesAsync() ? NO_VALUE_FILES : core.values(),
+        _ -> new Memory(1000, node::memoryPermille),
+        core.appliesAsync()
+            ? new ReplyGate(10L * core.electionTicks(), observed::loseState)
+            : null);
+  }
+
+  private NodeExecutors executors() {
+    return new NodeExecutors(
+        this::inputArrived,
+        this::planTurn,
+        this::planStep,
+        this::writeLog,
+        action -> planOnDisk(syncMicros, action),
+        this::onPageCache,
+        this::onPageCache,
+        action -> inBackground(saving, action),
+        action -> inBackground(moving, action),
+        _ -> {}); // A load would block, so `moving` runs it after the last part.
   }
 
   public boolean hasInput() {
-    return !inbox.isEmpty();
+    return hasInput;
   }
 
   public SimulatedServices services() {
@@ -271,7 +241,7 @@ public final class NodeRun implements AutoCloseable {
     if (refusal == null && sender.world() != world) {
       boolean hasHistory = greeting.identity() != null && !greeting.identity().records().isEmpty();
       Violation.unless(
-          !hasHistory || members.incarnations().isEmpty(),
+          !hasHistory || loop.raft().members().incarnations().isEmpty(),
           "identity: node %s admits node %s of another history",
           id,
           sender.id());
@@ -279,40 +249,29 @@ public final class NodeRun implements AutoCloseable {
     return world.config().core().keepsBooks() ? refusal : null;
   }
 
-  private void send(List<Message> messages) {
-    turnCoverage.sends(messages);
-    if (node.running()) { // The node is not running yet during its start.
-      node.disk().sent(loop.raft(), messages);
+  private final class Network implements Transport {
+    @Override
+    public SortedMap<NodeId, Duration> roundTrips() {
+      return roundTrips.shortest();
     }
-    for (Message message : messages) {
-      Address address = connections.of(message.to());
-      if (address != null) {
-        world.send(node, greeting(), message, address);
+
+    @Override
+    public void send(List<Message> messages) {
+      turnCoverage.sends(messages);
+      if (node.running()) { // The node is not running yet during its start.
+        node.disk().sent(loop.raft(), messages);
+      }
+      for (Message message : messages) {
+        Address address = connections.of(message.to());
+        if (address != null) {
+          world.send(node, greeting(), message, address);
+        }
       }
     }
   }
 
   void arrive(Packet packet) {
     peering().receive(packet.greeting().with(packet.message()));
-  }
-
-  private Applier asyncApplier(
-      SessionMachine machine, NodeStorage.Recovered applied, ObservedMachine observed) {
-    long ticksMax = 10L * world.config().core().electionTicks();
-    ReplyGate replies = new ReplyGate(ticksMax, observed::loseState);
-    AsyncApplier applier =
-        new AsyncApplier(
-            machine,
-            store,
-            pending,
-            applied,
-            this::planStep,
-            this::planTurn,
-            this::arrive,
-            replies);
-    machine.replyRule((at, run) -> observed.passed(at, replies.reply(at, run)));
-    step = applier::step;
-    return applier;
   }
 
   /// Plans the next step of the state machine, which is slower than the loop.
@@ -323,7 +282,7 @@ public final class NodeRun implements AutoCloseable {
           20 + random.nextLong(500),
           () -> {
             stepPlanned = false;
-            if (step.getAsBoolean()) {
+            if (assembled.stepApplier()) {
               planStep();
             }
           });
@@ -366,15 +325,10 @@ public final class NodeRun implements AutoCloseable {
     };
   }
 
-  /// Adds an input. A turn follows soon, and handles all inputs that have arrived by then.
-  void arrive(Input input) {
-    inbox.add(input);
+  /// A turn follows soon, and handles all inputs that have arrived by then.
+  private void inputArrived() {
+    hasInput = true;
     planTurn();
-  }
-
-  private boolean offer(Input input) {
-    arrive(input);
-    return true;
   }
 
   private void planTurn() {
@@ -386,57 +340,101 @@ public final class NodeRun implements AutoCloseable {
 
   private void turn() {
     turnPlanned = false;
-    Raft raft = loop.raft();
-    List<Input> inputs = new ArrayList<>();
-    long nanos = node.clock().nanos();
-    inputs.add(leaseClock.at(nanos));
-    distances.merge(roundTrips.shortest(), nanos, inputs);
-    ticks.merge(inbox, raft.ticksToSpare(), nanos, inputs);
-    inbox.clear();
-    final long term = raft.term();
-    final long commit = raft.commitIndex();
-    final NodeRole role = raft.role();
-    store.turnBegins(commit);
-    world.safety().turnBegins(raft);
-    turnCoverage.begins(raft, inputs);
-    work.turnBegins();
+    hasInput = false;
     boolean more;
     try {
-      more = loop.turn(inputs);
+      more = assembled.turn(true, false);
     } catch (SimulatedDisk.SimulatedCrash e) {
-      world.safety().turnEnded(raft, commit, term); // Its effects before the crash remain.
+      checks.crashed();
       throw e;
     }
-    work.turnEnded();
-    world.cancelledWrites().turnEnded(raft, loop.appended());
-    world.safety().turnEnded(raft, commit, term);
-    turnCoverage.ends(raft);
-    world.turned(raft);
-    if (raft.commitIndex() > commit) {
-      world.trace().show(id.value(), this::progress);
-    }
-    invariants.check();
-    if (!storage.held().equals(held)) {
-      held = storage.held();
-      held.forEach(snapshot -> world.safety().holds(id, node.identified(snapshot)));
-    }
-
-    node.turned(loop);
-    // A scenario about consensus must show no reads that nobody has sent.
-    served.turned(NodeStatus.of(loop, null), world.isStoreUsed());
-    if (!members.equals(raft.members())) {
-      members = raft.members();
-      peering().known().follow(members);
-      world.greetingChanged(id);
-    }
     node.saveAccess(served.hasCaughtUpOnce() ? served.access() : node.accessCopy());
-    if (raft.term() != term || raft.role() != role) {
-      world.note(id, id + " is " + raft.role() + " of term " + raft.term());
-    }
     if (more) {
       planTurn();
     }
     planWaking();
+  }
+
+  /// Checks the invariants around each turn.
+  private final class TurnChecks implements NodeListener {
+    // The state before the current turn.
+    private long term;
+    private long commit;
+    private NodeRole role = NodeRole.FOLLOWER;
+
+    @Override
+    public void begins(long incarnation) {
+      peering().begin(Math.max(1, incarnation)); // The nodes of the paper have none.
+    }
+
+    @Override
+    public void turnBegins(List<Input> inputs) {
+      Raft raft = loop.raft();
+      term = raft.term();
+      commit = raft.commitIndex();
+      role = raft.role();
+      world.safety().turnBegins(raft);
+      turnCoverage.begins(raft, inputs);
+      work.turnBegins();
+    }
+
+    /// The effects of a turn before its crash remain.
+    void crashed() {
+      world.safety().turnEnded(loop.raft(), commit, term);
+    }
+
+    @Override
+    public void turned() {
+      Raft raft = loop.raft();
+      work.turnEnded();
+      for (Entry entry : loop.appended()) {
+        if (entry.index() >= raft.firstIndex()) {
+          world.safety().entryWritten(id, entry, raft.idAt(entry.index() - 1));
+        }
+      }
+      invariants.check(loop.appended(), commit, !assembled.hasUnwrittenEntries());
+      world.cancelledWrites().turnEnded(raft, loop.appended());
+      world.safety().turnEnded(raft, commit, term);
+      turnCoverage.ends(raft);
+      world.turned(raft);
+      if (raft.commitIndex() > commit) {
+        world.trace().show(id.value(), NodeRun.this::progress);
+      }
+      if (!storage.held().equals(held)) {
+        held = storage.held();
+        held.forEach(snapshot -> world.safety().holds(id, node.identified(snapshot)));
+      }
+      node.turned(loop);
+      if (raft.term() != term || raft.role() != role) {
+        world.note(id, id + " is " + raft.role() + " of term " + raft.term());
+      }
+    }
+
+    /// A scenario about consensus must show no reads that nobody has sent.
+    @Override
+    public boolean allowsOwnReads() {
+      return world.isStoreUsed();
+    }
+
+    @Override
+    public NodeLog log() {
+      return line -> {
+        if (!line.startsWith("term ")) { // The trace has its own lines about roles.
+          world.note(id, id + ": " + line);
+        }
+      };
+    }
+
+    @Override
+    public void membersChanged(Configuration members) {
+      peering().known().follow(members);
+      world.greetingChanged(id);
+    }
+
+    @Override
+    public void halted(String reason, Throwable cause) {
+      throw new AssertionError("only real threads report a halt", cause);
+    }
   }
 
   private String progress() {
@@ -471,27 +469,16 @@ public final class NodeRun implements AutoCloseable {
   }
 
   private long microsToWaking() {
-    long nanos = ticks.nanosTo(loop.raft().ticksToSpare(), node.clock().nanos());
+    long nanos = assembled.nanosToNextTurn(node.clock().nanos());
     return Math.ceilDiv(nanos, 1_000);
   }
 
-  /// Turns that end during a sync share the next sync, as on real disks.
-  private void sync(long turn) {
-    syncWanted = turn;
-    if (!syncing) {
-      syncing = true;
-
-      planOnDisk(50 + random.nextLong(world.syncMicrosMax()), () -> endSync(turn));
-    }
-  }
-
-  private void endSync(long turn) {
-    store.sync();
-    syncing = false;
-    arrive(new Input.Synced(turn));
-    if (syncWanted > turn) {
-      sync(syncWanted);
-    }
+  /// A write of the log is much quicker than its sync. Turns and crashes may precede both.
+  private void writeLog(Runnable action) {
+    long micros = 50 + random.nextLong(world.syncMicrosMax());
+    long writeMicros = micros / 16;
+    syncMicros = micros - writeMicros;
+    planOnDisk(writeMicros, action);
   }
 
   /// Plans an action of this node. It is delayed while the node is paused, and dropped if the node
@@ -603,6 +590,6 @@ public final class NodeRun implements AutoCloseable {
   @Override
   public void close() {
     var _ = served.halt("crashed");
-    pending.close();
+    served.pending().close();
   }
 }

@@ -165,7 +165,7 @@ final class ObservedMachine implements StoreMachine {
 
   @Override
   public boolean frees(byte[] command) {
-    return machine.frees(command);
+    return world.keepsHistory() && machine.frees(command);
   }
 
   @Override

@@ -129,7 +129,7 @@ public final class SimulatedServices implements Background {
 
   /// Starts the node's own work, such as ending expired leases.
   void begin() {
-    peering.begin(Math.max(1, node.incarnation())); // The nodes of the paper have none.
+
     peering.start(link, node.address());
     var _ =
         peering

@@ -349,9 +349,9 @@ public final class World {
     if (message == null) {
       return;
     }
-    safety.sent(message);
     trace.mix(message.hashCode());
     trace.keep(message.from().value(), new MessageText(Way.SENDS, message));
+    safety.sent(message);
     observers.events().sends(nowMicros(), message);
     network.send(new Packet(message, from, greeting, from.members().formats(), to));
   }

@@ -42,11 +42,11 @@ class SafetyTest {
   @Test
   void replacedCommittedEntryIsReported() {
     ObservedStore store = store(ONE);
-    store.write(null, List.of(entry(1, 1, "a"), entry(2, 1, "b")));
-    store.turnBegins(1);
-    assertThatCode(() -> store.write(null, List.of(entry(2, 2, "c")))).doesNotThrowAnyException();
-    store.turnBegins(2);
-    assertThatThrownBy(() -> store.write(null, List.of(entry(2, 3, "d"))))
+    NodeInvariants invariants =
+        new NodeInvariants(leaderAlone(ONE, 1), store, RaftConfig.Limits.DEFAULT);
+    assertThatCode(() -> invariants.check(List.of(entry(2, 2, "c")), 1, false))
+        .doesNotThrowAnyException();
+    assertThatThrownBy(() -> invariants.check(List.of(entry(2, 3, "d")), 2, false))
         .isInstanceOf(Violation.class)
         .hasMessageStartingWith("committed prefix: node 1 replaces entry 2");
   }
@@ -229,13 +229,14 @@ class SafetyTest {
     Raft leader = leaderAlone(ONE, 1);
     ObservedStore store = store(ONE);
     NodeInvariants invariants = new NodeInvariants(leader, store, RaftConfig.Limits.DEFAULT);
-    assertThatThrownBy(invariants::check)
+    assertThatThrownBy(() -> invariants.check(List.of(), 0, true))
         .isInstanceOf(Violation.class)
         .hasMessageStartingWith("cache: node 1 has different logs");
     store.write(null, List.of(noOp(1)));
-    assertThatCode(invariants::check).doesNotThrowAnyException();
+    assertThatCode(() -> invariants.check(List.of(), 0, true)).doesNotThrowAnyException();
     store.write(null, List.of(noOp(2)));
-    assertThatThrownBy(invariants::check).hasMessageStartingWith("cache: node 1 ");
+    assertThatThrownBy(() -> invariants.check(List.of(), 0, true))
+        .hasMessageStartingWith("cache: node 1 ");
   }
 
   @Test
@@ -250,10 +251,13 @@ class SafetyTest {
       leader.step(List.of(new Input.Propose(index, entries.getLast().data())));
     }
     store.write(null, entries);
-    assertThatCode(new NodeInvariants(leader, store, RaftConfig.Limits.DEFAULT)::check)
+    assertThatCode(
+            () ->
+                new NodeInvariants(leader, store, RaftConfig.Limits.DEFAULT)
+                    .check(List.of(), 0, true))
         .doesNotThrowAnyException();
     RaftConfig.Limits tight = new RaftConfig.Limits(1_000, 1_000, 10_000, 1_000_000);
-    assertThatThrownBy(new NodeInvariants(leader, store, tight)::check)
+    assertThatThrownBy(() -> new NodeInvariants(leader, store, tight).check(List.of(), 0, true))
         .isInstanceOf(Violation.class)
         .hasMessageContaining("bytes accepted and not committed, and may have 18192");
   }

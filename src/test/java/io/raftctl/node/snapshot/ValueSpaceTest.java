@@ -1,0 +1,98 @@
+package io.raftctl.node.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.Request;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/// A node frees the space of old values by itself. It has 100 keys with 13 KB, in files of 1 KB.
+class ValueSpaceTest {
+  private static final int KEYS = 100;
+  private static final int VALUE_BYTES = ValueNode.value(1000).length();
+
+  private final ValueNode node = ValueNode.fresh();
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  ValueSpaceTest() {
+    for (int key = 0; key < KEYS; key++) {
+      node.put("k" + key, 1000 + key);
+    }
+    node.compact();
+    assertThat(node.defragment()).isCompleted();
+  }
+
+  private void overwrite(int key) {
+    node.put("k" + key, random.nextInt(1000, 10_000));
+    node.compact();
+  }
+
+  private void leaveSpaceForACheckpointAnd(long bytes) {
+    node.disk.limit(node.disk.used() + node.store.fileBytes(node.newest()) + bytes);
+  }
+
+  @Test
+  void defragmentationNeedsSpaceForOnlyAFewFiles() {
+    for (int key = 0; key < KEYS; key += 5) {
+      overwrite(key);
+    }
+    // The history keeps the previous value of its last change.
+    node.apply(Request.Put.of(Bytes.of("small"), Bytes.of("1")));
+    node.compact();
+    node.pass();
+    byte[] state = node.state();
+    leaveSpaceForACheckpointAnd(3_000);
+
+    assertThat(node.defragment()).isCompleted();
+    assertThat(node.valueBytes()).isEqualTo((long) KEYS * VALUE_BYTES);
+    node.disk.crash();
+    assertThat(new ValueNode(node.disk, ValueNode.OPTIONS).state()).isEqualTo(state);
+  }
+
+  @Test
+  void overwritesNeverFillADiskWithSpaceForTwiceTheData() {
+    leaveSpaceForACheckpointAnd((long) KEYS * VALUE_BYTES);
+    for (int write = 0; write < 20 * KEYS; write++) {
+      overwrite(random.nextInt(KEYS));
+      node.applied(2L * VALUE_BYTES);
+    }
+    assertThat(node.disk.refused(_ -> true)).isZero();
+  }
+
+  @Test
+  void idleNodeFreesCompactedValues() {
+    for (int write = 0; write < 10 * KEYS; write++) {
+      overwrite(write % KEYS);
+      node.applied(VALUE_BYTES);
+    }
+    for (int upkeep = 0; upkeep < 20; upkeep++) {
+      node.pass();
+    }
+    assertThat(node.valueBytes()).isLessThan(2L * KEYS * VALUE_BYTES);
+  }
+
+  @Test
+  void readerKeepsOnlyTheFilesOfItsOwnState() throws IOException {
+    byte[] expected = node.state();
+    KeySpace old = node.space();
+    try (ValueFiles.Pin pin = node.values.files().pin()) {
+      pin.narrowTo(() -> node.values.filesOf(old));
+      // The first cleaning moves half of the reader's values.
+      for (int round = 0; round < 20; round++) {
+        for (int key = round % 2; key < KEYS; key += 2) {
+          overwrite(key);
+        }
+        assertThat(node.defragment()).isCompleted();
+      }
+      assertThat(node.valueBytes()).isLessThan(3L * KEYS * VALUE_BYTES);
+      ByteArrayOutputStream read = new ByteArrayOutputStream();
+      old.write(read);
+      assertThat(read.toByteArray()).isEqualTo(expected);
+    }
+  }
+}
