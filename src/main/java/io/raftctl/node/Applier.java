@@ -41,6 +41,11 @@ public interface Applier {
   /// Frees the memory of the applied state. Entries and reads wait until [#restore] is called.
   void discardState();
 
+  /// The same, but peers may still get values from the state.
+  default void awaitSnapshot() {
+    discardState();
+  }
+
   /// Replaces the applied state by that of a leader's snapshot.
   void restore(AppliedState state);
 

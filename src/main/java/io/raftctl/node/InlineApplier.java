@@ -65,7 +65,7 @@ public final class InlineApplier implements Applier {
   /// The data of the latest configuration entry applied; empty if there was none.
   private byte[] configuration;
 
-  /// Whether the machine has no state, because a snapshot is being loaded.
+  /// Whether the machine has no usable state until the next [#restore].
   private boolean isDiscarded;
 
   /// @param recovered the state that the machine has from a snapshot
@@ -100,7 +100,7 @@ public final class InlineApplier implements Applier {
 
   @Override
   public void restore(AppliedState state) {
-    if (state.last().index() <= applied.index()) {
+    if (state.last().index() < applied.index() + (isDiscarded ? 0 : 1)) {
       return; // The snapshot replaces entries that were applied before the disk lost them.
     }
     isDiscarded = false;
@@ -117,6 +117,11 @@ public final class InlineApplier implements Applier {
   @Override
   public void discardState() {
     Objects.requireNonNull(machine.store()).discardState();
+    awaitSnapshot();
+  }
+
+  @Override
+  public void awaitSnapshot() {
     isDiscarded = true;
   }
 
@@ -139,7 +144,7 @@ public final class InlineApplier implements Applier {
       Entry entry = unapplied.getFirst();
       assert entry.index() == applied.index() + 1 : entry.id() + " applied after " + applied;
       SessionCommand command = entry.kind() == Entry.Kind.COMMAND ? nextCommand() : null;
-      if (command != null && !machine.prepare(command)) {
+      if (command != null && !prepare(entry, command)) {
         break; // The next turn continues.
       }
       unapplied.removeFirst();
@@ -163,6 +168,15 @@ public final class InlineApplier implements Applier {
       ends = outcome instanceof Answer.Done done && done.reply().isLongerThan(SHORT_REPLY_CHARS);
     }
     answerReads();
+  }
+
+  /// A corrupt value does not stop a command that needs it only for a reply that nobody gets.
+  private boolean prepare(Entry entry, SessionCommand command) {
+    return machine.prepare(command)
+        || (command instanceof SessionCommand.Plain
+            && !pending.awaits(entry.index())
+            && Objects.requireNonNull(machine.store()).dropUnreadableReply()
+            && machine.prepare(command));
   }
 
   private SessionCommand nextCommand() {

@@ -12,6 +12,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.raft.repair.Damage;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.access.AccessTable;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// A node as the service layer uses it. An [AssembledNode] takes its turns.
 ///
 /// The ports are bound before the data directory is opened, so a node also answers before it has
-/// [begun][#begin]. Any thread may call. No method waits, and only [#committed] reads the disk.
+/// [begun][#begin]. Any thread may call. No method waits, and only [#committed] and [#scanLog] read
+/// the disk.
 public class Node {
   /// New commands are refused while more entries than this are committed and not applied.
   private static final long UNAPPLIED_MAX = 100_000;
@@ -219,6 +221,40 @@ public class Node {
   public @Nullable SnapshotSaver saver() {
     Parts started = parts;
     return started == null ? null : started.loop.snapshots().saver();
+  }
+
+  /// One line about the entries or values that are corrupt; empty if none is known.
+  public String corruption() {
+    ValueStore values = values();
+    int count = values == null ? 0 : values.corrupt().count();
+    Damage damage = status().damage();
+    return damage.any() || count == 0
+        ? damage.text()
+        : "%s corrupt on this disk; see docs/operate/repair.md"
+            .formatted(count == 1 ? "1 value is" : count + " values are");
+  }
+
+  /// See [io.raftctl.node.snapshot.ReceivedStates#replaceState]. The node must have begun.
+  public void replaceState(long appliedIndex) {
+    parts().loop.snapshots().received().replaceState(appliedIndex);
+  }
+
+  /// Passes on the intact committed entries that are still on the disk, as long as `taker` returns
+  /// true.
+  public void scanLog(Predicate<Entry> taker) {
+    LogStore log = parts().log;
+    long last = status.commitIndex();
+    for (long next = log.base().index() + 1; next <= last && halted() == null; ) {
+      try {
+        List<Entry> entries = log.read(next, last, COMMITTED_BYTES_MAX);
+        if (!entries.stream().allMatch(taker)) {
+          return;
+        }
+        next += entries.size();
+      } catch (IndexOutOfBoundsException | DamagedEntryException e) {
+        next = Math.max(next, log.base().index()) + 1;
+      }
+    }
   }
 
   /// Sets the listener for [#foundCorruptValue]. It must not block.

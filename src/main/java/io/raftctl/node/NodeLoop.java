@@ -72,7 +72,10 @@ public final class NodeLoop {
         new DiskSpaceGuard(
             store,
             snapshots.saver()::want,
-            () -> snapshots.values().isDiskFull() || snapshots.received().lacksRoom());
+            () ->
+                snapshots.values().isDiskFull()
+                    || snapshots.received().lacksRoom()
+                    || snapshots.saver().isDiskFull());
     this.memory = memory;
   }
 
@@ -83,7 +86,8 @@ public final class NodeLoop {
     List<Input> reserved = room.reserveFor(arrived, raft.configurationBytesMax());
     // This follows the reservation, which may wait for the disk.
     List<Input> wanted = pending.withoutCancelled(reserved);
-    List<Input> inputs = withApplierState(memory.filter(wanted, raft.leads(), this::refuse));
+    List<Input> inputs =
+        withApplierState(withinSpace(memory.filter(wanted, raft.leads(), this::refuse)));
     for (Input input : inputs) {
       // The core gets all inputs. The loop itself also needs these two kinds, and later
       // `SnapshotReceived`.
@@ -136,14 +140,38 @@ public final class NodeLoop {
     return effects.more() || applier.more() || (isApplierWaiting && !applier.isWaiting());
   }
 
+  /// Lets commands that free space pass a full disk. The others are retried while the node frees
+  /// space itself, and the core refuses them if that has failed.
+  private List<Input> withinSpace(List<Input> inputs) {
+    boolean isCleaning = raft.leads() && snapshots.saver().isSpaceLow() && !room.isShort();
+    if (!isCleaning && !room.isShort() && !raft.refusesForLackOfRoom()) {
+      return inputs;
+    }
+    List<Input> kept = new ArrayList<>();
+    for (Input input : inputs) {
+      if (input instanceof Input.Propose proposal && memory.frees(proposal)) {
+        kept.add(new Input.Propose(proposal.ticket(), proposal.data(), true));
+      } else if (input instanceof Input.Propose proposal && isCleaning) {
+        pending.settle(proposal.ticket(), new Answer.Unavailable("the node is freeing disk space"));
+      } else {
+        kept.add(input);
+      }
+    }
+    return kept;
+  }
+
   /// Entries stay in the log while the applier waits, so that they cannot fill the heap.
   private List<Input> withApplierState(List<Input> inputs) {
-    if (applier.isWaiting() == isApplierWaiting) {
+    Input.StateLost lost = snapshots.received().abandonStateIfDue(applier);
+    if (lost == null && applier.isWaiting() == isApplierWaiting) {
       return inputs;
     }
     isApplierWaiting = applier.isWaiting();
     List<Input> all = new ArrayList<>(inputs);
     all.add(new Input.ApplierWaits(isApplierWaiting));
+    if (lost != null) {
+      all.addFirst(lost);
+    }
     return all;
   }
 

@@ -126,6 +126,16 @@ public final class PendingRequests implements WaitingClients {
     return request == null ? null : request.query;
   }
 
+  @Override
+  public boolean awaits(long index) {
+    for (Placed at = placed.get(index); at != null; at = at.older) {
+      if (requests.containsKey(at.ticket)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   void accepted(Effects.Accepted accepted) {
     EntryId id = accepted.id();
     placed.merge(

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /// Runs an [AssembledNode] on real threads. It makes no decisions, because the simulator does not
@@ -74,8 +76,16 @@ public final class RunningNode implements AutoCloseable {
         new AssembledNode(node, setup, stored, transport, machine, executors, random, listener);
   }
 
+  /// Once the node is closing, the further steps of a job are dropped.
   private static ExecutorService background(String name) {
-    return Executors.newSingleThreadExecutor(Thread.ofPlatform().name(name).daemon().factory());
+    return new ThreadPoolExecutor(
+        1,
+        1,
+        0,
+        TimeUnit.SECONDS,
+        new LinkedBlockingQueue<>(),
+        Thread.ofPlatform().name(name).daemon().factory(),
+        new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /// Runs actions on `executor`. An exception there stops the node.

@@ -19,4 +19,9 @@ interface WaitingClients {
   @Nullable Query query(long ticket);
 
   void settle(long ticket, Answer outcome);
+
+  /// Whether a client of this node may get the reply of this entry.
+  default boolean awaits(long index) {
+    return true;
+  }
 }

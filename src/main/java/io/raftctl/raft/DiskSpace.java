@@ -11,6 +11,8 @@ package io.raftctl.raft;
 ///   say which peers have room. If no peer has room, it keeps leading, and reads go on.
 /// - **A leader with room refuses commands too**, as long as no majority has room: the commands
 ///   could not be committed.
+/// - **Deletions and compactions are accepted** as long as the logs of the leader and of a majority
+///   have space.
 /// - **A follower accepts the entries that fit**, and acknowledges only these. It does not answer
 ///   for the others, so the leader repeats them at a slow pace. It answers heartbeats and requests
 ///   for votes. It campaigns later than the nodes with room, and only if the entry that opens a
@@ -48,6 +50,16 @@ public record DiskSpace(boolean isShort, long bytes, long reserve) {
   public boolean takes(Entry entry) {
     long kept = entry.kind() == Entry.Kind.COMMAND ? reserve : 0;
     return bytesOf(entry) <= bytes - kept;
+  }
+
+  /// Whether the disk is full, but the log has space for a short command.
+  public boolean takesDeletions() {
+    return isShort && bytes - reserve >= 2 * OVERHEAD_BYTES;
+  }
+
+  /// The same space in the log, on a disk that is too full for more data.
+  public DiskSpace onFullDisk() {
+    return new DiskSpace(true, bytes, reserve);
   }
 
   /// The space that is left after the entry is written.

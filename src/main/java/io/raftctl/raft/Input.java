@@ -48,7 +48,12 @@ public sealed interface Input {
   ///
   /// @param ticket names the proposal in [Effects#accepted()] and [Effects#refused()]
   /// @param data the entry's data; not changed afterwards
-  record Propose(long ticket, byte[] data) implements Request {}
+  /// @param freesSpace whether it may enter the log while disks are full
+  record Propose(long ticket, byte[] data, boolean freesSpace) implements Request {
+    public Propose(long ticket, byte[] data) {
+      this(ticket, data, false);
+    }
+  }
 
   /// How current the answer to a read must be.
   enum Consistency {
@@ -99,6 +104,13 @@ public sealed interface Input {
   /// A request to keep no entries that the newest snapshot contains, unless a peer still needs
   /// them.
   record CompactLog() implements Input {}
+
+  /// The state machine cannot continue from the log. Its state counts as lost until a peer's
+  /// snapshot replaces it.
+  ///
+  /// @param isRemoved whether the node removes its snapshots. Then the disk no longer needs the
+  ///   entries that were handed out either
+  record StateLost(boolean isRemoved) implements Input {}
 
   /// Whether the state machine waits for the disk. The core hands out no entries meanwhile.
   record ApplierWaits(boolean isWaiting) implements Input {}

@@ -213,7 +213,9 @@ public sealed interface Message {
   /// this leader learns of the newer term.
   ///
   /// @param shortOfRoom whether the sender's disk is full ([io.raftctl.raft.DiskSpace])
-  record HeartbeatReply(NodeId from, NodeId to, long term, long round, boolean shortOfRoom)
+  /// @param takesDeletions whether its disk is full, but its log still has space
+  record HeartbeatReply(
+      NodeId from, NodeId to, long term, long round, boolean shortOfRoom, boolean takesDeletions)
       implements Promise, Urgent {}
 
   /// A follower has reads of its own clients, and asks from which index on it may answer them

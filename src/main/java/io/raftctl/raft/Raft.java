@@ -99,6 +99,7 @@ public final class Raft {
         case Input.Unreadable unreadable -> repair.unreadable(unreadable);
         case Input.RoomLeft left -> state.room = left.room();
         case Input.SnapshotsHeld held -> snapshots.held(held.snapshots());
+        case Input.StateLost lost -> repair.stateLost(lost);
         case Input.CompactLog _ -> snapshots.compactToNewest();
         case Input.ApplierWaits waits -> state.isApplierWaiting = waits.isWaiting();
         case Input.FoundingBlocked blocked -> state.isFoundingBlocked = blocked.isBlocked();
@@ -465,6 +466,11 @@ public final class Raft {
   /// Whether this node's disk is full, so that it takes no commands.
   public boolean isShortOfRoom() {
     return state.room.isShort();
+  }
+
+  /// Whether this node leads, and takes at most commands that free space.
+  public boolean refusesForLackOfRoom() {
+    return state.role instanceof Role.Leader leader && replication.fullDiskReason(leader) != null;
   }
 
   /// The first entry of the log. Earlier entries are in a snapshot.

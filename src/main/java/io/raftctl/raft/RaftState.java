@@ -299,7 +299,8 @@ final class RaftState {
 
   /// The answer to a leader's heartbeat of `round`.
   Message.HeartbeatReply heartbeatReply(NodeId leader, long round) {
-    return new Message.HeartbeatReply(id(), leader, term, round, room.isShort());
+    return new Message.HeartbeatReply(
+        id(), leader, term, round, room.isShort(), room.takesDeletions());
   }
 
   /// The leader of this term as far as this node knows, or null.
@@ -356,10 +357,13 @@ final class RaftState {
   }
 
   /// The last entry that all peers hold that answer this leader; unlimited on other nodes.
-  long heldByAnsweringPeers() {
+  ///
+  /// @param fullFrom a peer with a full disk counts only if it holds this entry
+  long heldByAnsweringPeers(long fullFrom) {
     return role instanceof Role.Leader leader
         ? leader.peers.values().stream()
             .filter(progress -> !progress.silent())
+            .filter(progress -> !progress.shortOfRoom() || progress.matchIndex() >= fullFrom)
             .mapToLong(Progress::matchIndex)
             .min()
             .orElse(Long.MAX_VALUE)
@@ -368,6 +372,6 @@ final class RaftState {
 
   /// See [Raft#isPeerCatchingUp].
   boolean isPeerCatchingUp() {
-    return !snapshots.isEmpty() && heldByAnsweringPeers() < snapshots.getLast().last().index();
+    return !snapshots.isEmpty() && heldByAnsweringPeers(0) < snapshots.getLast().last().index();
   }
 }

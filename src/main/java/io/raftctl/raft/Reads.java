@@ -154,7 +154,7 @@ final class Reads {
     if (state.role instanceof Role.Leader leader && reply.round() <= leader.round) {
       Progress progress = leader.peers.get(reply.from());
       if (progress != null) {
-        progress.roundAnswered(reply.round(), reply.shortOfRoom());
+        progress.roundAnswered(reply.round(), reply.shortOfRoom(), reply.takesDeletions());
         answer(leader);
       }
     }

@@ -85,6 +85,18 @@ final class Repair {
     }
   }
 
+  /// Only a snapshot with all entries that were handed out can replace the state.
+  void stateLost(Input.StateLost lost) {
+    if (state.handedOut >= state.log.firstIndex()) {
+      state.log.compactTo(state.handedOut);
+      state.configurations.compactTo(state.handedOut);
+    }
+    if (lost.isRemoved()) {
+      state.out.compactTo(state.log.firstIndex() - 1);
+    }
+    state.log.markSnapshotLost();
+  }
+
   /// Ends the leadership of a node with lost entries, and requests them. Called at the end of each
   /// turn.
   void proceed() {

@@ -30,12 +30,12 @@ final class Replication {
       state.out.refused(proposal.ticket(), Effects.Reason.TRANSFERRING, state.id());
       return;
     }
+    Entry entry = state.next(Entry.Kind.COMMAND, proposal.data());
     Effects.Reason full = fullDiskReason(leader);
-    if (full != null) {
+    if (full != null && !(proposal.freesSpace() && hasLogSpace(leader, entry))) {
       state.out.refused(proposal.ticket(), full, state.id());
       return;
     }
-    Entry entry = state.next(Entry.Kind.COMMAND, proposal.data());
     long limit = state.config.limits().uncommittedBytesMax();
     boolean over = leader.uncommittedBytes > 0 && leader.uncommittedBytes + entry.size() > limit;
     if (over || !state.room.takes(entry)) {
@@ -47,12 +47,16 @@ final class Replication {
 
   /// The reason for which a full disk prevents commands, or null. A command that cannot be
   /// committed should not enter the log: its client could not learn its outcome.
-  private Effects.@Nullable Reason fullDiskReason(Role.Leader leader) {
+  Effects.@Nullable Reason fullDiskReason(Role.Leader leader) {
     if (state.room.isShort()) {
       return Effects.Reason.NO_ROOM;
     }
     boolean decided = state.members().hasQuorum(node -> !leader.isShortOfRoom(node));
     return decided ? null : Effects.Reason.NO_ROOM_AT_QUORUM;
+  }
+
+  private boolean hasLogSpace(Role.Leader leader, Entry entry) {
+    return state.room.takes(entry) && state.members().hasQuorum(leader::hasLogSpace);
   }
 
   /// Sends each peer the entries that it lacks, as far as its window allows. Called once a turn, so

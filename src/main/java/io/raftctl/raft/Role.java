@@ -167,6 +167,12 @@ sealed interface Role {
       return progress != null && progress.shortOfRoom();
     }
 
+    /// Whether a node still accepts commands, although its disk may be full.
+    boolean hasLogSpace(NodeId node) {
+      Progress progress = peers.get(node);
+      return progress == null || !progress.shortOfRoom() || progress.takesDeletions();
+    }
+
     /// Whether a peer has reported that its disk has room.
     boolean knowsRoom(NodeId node) {
       Progress progress = peers.get(node);

@@ -26,6 +26,10 @@ final class SnapshotTransfer {
   /// the last part, the snapshot is loaded, which may take minutes.
   private boolean storing;
 
+  /// The index of the last [Input.CompactLog]. The log does not wait twice for a peer with a full
+  /// disk, which may never take its entries.
+  private long requestedCompaction;
+
   SnapshotTransfer(RaftState state, Election election) {
     this.state = state;
     this.election = election;
@@ -172,7 +176,9 @@ final class SnapshotTransfer {
   /// See [Input.CompactLog].
   void compactToNewest() {
     if (!state.snapshots.isEmpty()) {
-      compactTo(Math.min(state.snapshots.getLast().last().index(), state.heldByAnsweringPeers()));
+      long newest = state.snapshots.getLast().last().index();
+      compactTo(Math.min(newest, state.heldByAnsweringPeers(requestedCompaction)));
+      requestedCompaction = newest;
     }
   }
 

@@ -16,6 +16,13 @@ public interface StoreMachine extends StateMachine {
   /// Whether the last [#prepare] waits for another thread, which will wake the loop.
   boolean isWaiting();
 
+  /// Lets the prepared command run without its reply, if only that needs a corrupt value.
+  ///
+  /// @return whether this is the case
+  default boolean dropUnreadableReply() {
+    return false;
+  }
+
   /// Names the place for large values, before the first command or state.
   void keepValuesIn(Values values);
 

@@ -22,6 +22,9 @@ final class BackgroundCommand {
   private volatile @Nullable Outcome outcome;
   private volatile boolean hasFailed;
 
+  /// The outcome without the reply, if only that has failed; otherwise null.
+  private volatile @Nullable Outcome withoutReply;
+
   BackgroundCommand(byte[] command, KeySpace before, Values values) {
     this.command = command;
     this.before = before;
@@ -36,6 +39,7 @@ final class BackgroundCommand {
           try {
             outcome = Outcome.of(command, before, values);
           } catch (UnreadableValueException e) {
+            withoutReply = Outcome.withoutReply(command, before, values);
             hasFailed = true;
           }
           values.wakeLoop();
@@ -53,6 +57,16 @@ final class BackgroundCommand {
 
   boolean hasFailed() {
     return hasFailed;
+  }
+
+  /// See [KeyValueStore#dropUnreadableReply].
+  boolean dropReply() {
+    if (!hasFailed || withoutReply == null) {
+      return false;
+    }
+    outcome = withoutReply;
+    hasFailed = false;
+    return true;
   }
 
   /// Starts the command again if it has failed, and a value was repaired since its start.

@@ -48,6 +48,9 @@ public final class KeyValueStore implements StoreMachine {
   /// The reply for a key that does not exist.
   public static final String MISSING = "(not found)";
 
+  /// Stands for a reply that [#dropUnreadableReply] has dropped. No client gets it.
+  public static final Reply DROPPED = Reply.no("(unreadable)");
+
   /// The longest reply to a committed `keys`: each node produces the reply between two heartbeats
   /// and stores it in the session.
   private static final int COMMITTED_KEYS_CHARS_MAX = 256 << 10;
@@ -196,6 +199,12 @@ public final class KeyValueStore implements StoreMachine {
   public boolean needsCorruptValue() {
     BackgroundCommand read = reading;
     return read != null && read.hasFailed();
+  }
+
+  @Override
+  public boolean dropUnreadableReply() {
+    BackgroundCommand read = reading;
+    return read != null && read.dropReply();
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.raftctl.store;
 
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.Values;
 import io.raftctl.store.StoreCommand.Incr;
 import io.raftctl.store.StoreCommand.Keys;
@@ -16,6 +17,7 @@ import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The effect of a command on a key space. Computing it changes nothing, so another thread may do
 /// that while the loop applies nothing else. It may read values from the disk.
@@ -33,7 +35,7 @@ record Outcome(KeySpace next, Reply reply, List<LargeValue> added) {
 
   static Outcome of(byte[] command, KeySpace space, Values values) {
     if (space.hasRevisions() && RequestFormat.isRequest(command)) {
-      return ofRequest(command, space, values);
+      return ofRequest(command, space, values, true);
     }
     return switch (StoreCommand.parse(command)) {
       case Operation(Request.Operation request) -> {
@@ -47,18 +49,34 @@ record Outcome(KeySpace next, Reply reply, List<LargeValue> added) {
     };
   }
 
-  private static Outcome ofRequest(byte[] command, KeySpace space, Values values) {
+  private static Outcome ofRequest(
+      byte[] command, KeySpace space, Values values, boolean hasReply) {
     try {
       KeySpace.Applied applied = space.apply(RequestFormat.decode(command), values);
       Result result = applied.result();
       long bytes = result.bytes();
       StoreException.require(bytes <= RESULT_BYTES_MAX, StoreException.Code.RESULT_TOO_LARGE);
+      if (!hasReply) {
+        return new Outcome(applied.next(), KeyValueStore.DROPPED, applied.added());
+      }
       Result loaded = bytes > 0 && result.largeBytes() > 0 ? result.loaded() : result;
       return new Outcome(applied.next(), loaded.reply(), applied.added());
     } catch (StoreException e) {
       return unchanged(space, e.reply());
     } catch (IOException e) {
       return unchanged(space, notUnderstood("the request cannot be read"));
+    }
+  }
+
+  /// The effect of a command for which [#of] has met a corrupt value; null if it depends on that
+  /// value.
+  static @Nullable Outcome withoutReply(byte[] command, KeySpace space, Values values) {
+    try {
+      return space.hasRevisions() && RequestFormat.isRequest(command)
+          ? ofRequest(command, space, values, false)
+          : null;
+    } catch (UnreadableValueException e) {
+      return null;
     }
   }
 

@@ -37,7 +37,7 @@ final class InboxTest {
     EntryId last = new EntryId(1, 1);
     return List.of(
         heartbeat(1),
-        received(new Message.HeartbeatReply(PEER, SELF, 1, 1, false)),
+        received(new Message.HeartbeatReply(PEER, SELF, 1, 1, false, false)),
         received(new Message.RequestPreVote(PEER, SELF, 2, last)),
         received(new Message.PreVoteReply(PEER, SELF, 1, 2, true)),
         received(new Message.RequestVote(PEER, SELF, 2, last, false)),

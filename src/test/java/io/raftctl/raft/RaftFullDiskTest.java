@@ -203,7 +203,7 @@ class RaftFullDiskTest {
       assertThat(behind.takeSent()).isEmpty();
       behind.receive(new Message.Heartbeat(id(1), id(2), 2, 7, 1));
       assertThat(behind.takeSent())
-          .containsExactly(new Message.HeartbeatReply(id(2), id(1), 2, 7, true));
+          .containsExactly(new Message.HeartbeatReply(id(2), id(1), 2, 7, true, false));
     }
 
     @Test

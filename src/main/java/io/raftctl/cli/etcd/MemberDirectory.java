@@ -165,7 +165,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
       try (Survivor survivor = Survivor.open(disk, 0)) {
         NewNode node =
             new NewNode(forced, NewNode.derivedCluster(survivor), id, RestoreOptions.NONE);
-        node.createFrom(survivor, RestoreNotes.of(survivor, node.changes()).access());
+        node.createFrom(survivor, RestoreNotes.of(survivor, node.changes()).access(), null);
       }
     }
     ClusterDirectory.deleteTree(replaced);

@@ -9,6 +9,7 @@ import io.raftctl.cli.snapshot.NewNode;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.node.snapshot.SalvagedState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
@@ -34,6 +35,8 @@ public final class RecoverCommand extends Subcommand {
           "--give-up",
           "N",
           "Drop the corrupt entry N and all later ones. Use it only if no other copy exists.");
+  private final OptionSpec giveUpValues =
+      syntax.flag("--give-up-values", "Drop the keys with corrupt values, and the history.");
   private final OptionSpec dryRun =
       syntax.flag("--dry-run", "Show what would be recovered, and write nothing.");
   private final RestoreFlags changes = new RestoreFlags(syntax);
@@ -86,14 +89,20 @@ public final class RecoverCommand extends Subcommand {
     }
     try (FileDisk disk = FileDisk.openForReading(oldDirectory)) {
       disk.lockAgainstNodes();
-      try (Survivor survivor = Survivor.open(disk, first == null ? 0 : first)) {
+      try (Survivor survivor = Survivor.open(disk, first == null ? 0 : first);
+          SalvagedState salvaged =
+              survivor.hasCorruptValues() ? new SalvagedState(survivor) : null) {
+        LostKeys lost = LostKeys.of(salvaged);
+        if (!Options.isSet(giveUpValues)) {
+          lost.requireNone(source);
+        }
         survivor.requireOther(name);
         long committed = committed(survivor);
         String newName = name == null ? NewNode.derivedCluster(survivor) : name;
         RestoreNotes notes = RestoreNotes.of(survivor, changes.chosen());
         NewNode plan = new NewNode(newDirectory, newName, id, changes.chosen());
         if (!dry) {
-          plan.createFrom(survivor, notes.access());
+          plan.createFrom(survivor, notes.access(), salvaged);
         } else if (chosen && Files.exists(newDirectory)) {
           try (FileDisk used = FileDisk.openForReading(newDirectory)) {
             DataDirectory.requireNone(used);
@@ -102,11 +111,14 @@ public final class RecoverCommand extends Subcommand {
         if (report.json()) {
           JsonObject json = json(survivor, plan, committed, dry);
           notes.addTo(json);
+          lost.addTo(json);
           report.line(json);
         } else if (dry) {
           printDryRun(survivor, plan, committed, report);
+          lost.print(report);
           notes.lines().forEach(report::line);
         } else {
+          lost.print(report);
           printRecovered(survivor, plan, notes, target, report);
         }
         return ExitCode.DONE;

@@ -3,6 +3,7 @@ package io.raftctl.cli.snapshot;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.snapshot.SalvagedState;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
@@ -26,6 +27,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// A node of a new cluster that begins with the data of another cluster.
 ///
@@ -73,9 +75,15 @@ public record NewNode(Path directory, String cluster, NodeId id, RestoreOptions 
   }
 
   /// @param access the tokens and users in the survivor's data
-  public void createFrom(Survivor survivor, AccessTable access) throws IOException {
+  /// @param salvaged replaces the data if they have corrupt values; otherwise null
+  public void createFrom(Survivor survivor, AccessTable access, @Nullable SalvagedState salvaged)
+      throws IOException {
     try (FileDisk disk = FileDisk.open(directory)) {
-      survivor.recoverInto(restoreOn(disk), LogOptions.OFFLINE);
+      if (salvaged == null) {
+        survivor.recoverInto(restoreOn(disk), LogOptions.OFFLINE);
+      } else {
+        survivor.recoverInto(restoreOn(disk), LogOptions.OFFLINE, salvaged.state()::write);
+      }
     }
     if (access.users().isUsed()) {
       // The users may be only in the log, which the node does not apply before it has a leader.

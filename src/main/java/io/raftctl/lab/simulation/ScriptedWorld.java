@@ -12,6 +12,8 @@ import io.raftctl.lab.simulation.client.SimulatedSession;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.disk.EntryRot;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.recovery.FullDisks;
+import io.raftctl.lab.simulation.recovery.LostValues;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.RandomSources;
@@ -26,6 +28,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -40,6 +43,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated world for scripts and scenarios: production nodes with simulated disks, network and
@@ -156,7 +160,8 @@ public final class ScriptedWorld {
     }
     cluster.beginSettling();
     FinalAgreement agreement = new FinalAgreement(cluster);
-    if (agreement.await()) {
+    boolean agrees = agreement.await();
+    if (agrees) {
       if (leader().isPresent()) {
         workload.store().checkAtEnd();
       }
@@ -166,7 +171,16 @@ public final class ScriptedWorld {
       }
     }
     workload.checkAtEnd();
+    if (agrees && cluster.config().core().isToScale() && hasCheckpoints()) {
+      RandomGenerator random = RandomSources.of(seed, "recovery");
+      new FullDisks(cluster, random).check();
+      new LostValues(cluster, random).check();
+    }
     recoverOne();
+  }
+
+  private boolean hasCheckpoints() {
+    return leader().filter(id -> members(id).formats() >= FormatVersion.RELEASE_0_5).isPresent();
   }
 
   /// Creates a new cluster from the data of one machine. The machine's own node restarts.

@@ -88,12 +88,12 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
   }
 
   @FunctionalInterface
-  private interface StateReader {
+  interface StateReader {
     StateMachine.State read(InputStream section) throws IOException;
   }
 
-  private static AppliedState read(
-      SnapshotReader reader, SessionMachine machine, StateReader stateReader) throws IOException {
+  static AppliedState read(SnapshotReader reader, SessionMachine machine, StateReader stateReader)
+      throws IOException {
     Sections sections = new Sections(reader.name(), machine, stateReader);
     reader.sections(sections::take);
     if (sections.state == null || sections.sessions == null) {

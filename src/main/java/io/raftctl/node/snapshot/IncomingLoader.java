@@ -78,22 +78,28 @@ public final class IncomingLoader {
     }
   }
 
-  /// Verifies a complete snapshot and adds it to the directory.
-  LoadedSnapshot finish(Snapshot snapshot) throws IOException {
+  /// Syncs a complete snapshot, while its load continues.
+  void sync() throws IOException {
     Load begun = currentLoad();
-    LoadedSnapshot loaded;
     try {
-      loaded = receiver.finish(() -> (begun == null ? newLoad(snapshot) : begun).await());
+      receiver.sync();
     } catch (IOException e) {
+      load = null;
       if (begun != null) {
         discard(begun);
       }
       throw e;
+    }
+  }
+
+  /// Verifies and loads the synced snapshot, or waits for that.
+  LoadedSnapshot finish(Snapshot snapshot) throws IOException {
+    Load begun = currentLoad();
+    try {
+      return receiver.finish(() -> (begun == null ? newLoad(snapshot) : begun).await());
     } finally {
       load = null;
     }
-    publish(loaded);
-    return loaded;
   }
 
   /// A load may succeed although the sync fails. One that fails removes its own files.
@@ -135,7 +141,8 @@ public final class IncomingLoader {
     }
   }
 
-  private void publish(LoadedSnapshot loaded) throws IOException {
+  /// Adds the loaded snapshot to the directory.
+  void publish(LoadedSnapshot loaded) throws IOException {
     OptionalInt file = loaded.loader().ownFile();
     try {
       if (loaded.state() != null && file.isPresent()) {

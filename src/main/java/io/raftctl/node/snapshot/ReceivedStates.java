@@ -4,6 +4,8 @@ import io.raftctl.node.Applier;
 import io.raftctl.node.values.ValueLoader;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
+import io.raftctl.raft.Input;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.statemachine.StoreMachine;
@@ -18,6 +20,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Hands the states of received snapshots to the applier.
@@ -26,9 +30,17 @@ import org.jspecify.annotations.Nullable;
 /// large, both might not fit into the heap. Then the snapshot is only verified at first. When the
 /// core installs it, the applier discards the old state, and waits until the new one is loaded. The
 /// files of the old state are removed before that, because the new values need their space.
+///
+/// A node also **abandons** its state, and waits for a snapshot, in two cases. Its next command may
+/// need a corrupt value that its peers have compacted; its files then stay until the snapshot is
+/// there. Or a newer snapshot has not fit beside the state for a while; then the files make room
+/// for it.
 public final class ReceivedStates {
   /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 50;
+
+  /// The time in which cleaning, or the operator, can make room for a snapshot: 7.5 s by default.
+  private static final int NO_ROOM_TICKS = 500;
 
   private final SnapshotStore store;
   private final SessionMachine machine;
@@ -47,7 +59,21 @@ public final class ReceivedStates {
   private volatile @Nullable EntryId awaited;
 
   private volatile boolean isRetryDue;
-  private int ticks;
+  private long ticks;
+
+  /// The last applied entry of a state that needs a lost value; negative if there is none.
+  private final AtomicLong stuckAfter = new AtomicLong(-1);
+
+  /// The last part for which the disk had no space, until the next turn.
+  private final AtomicReference<@Nullable SnapshotChunk> refused = new AtomicReference<>();
+
+  private long firstRefusalTick;
+  private long lastRefusalTick = Long.MIN_VALUE;
+
+  private volatile boolean isAbandoned;
+
+  /// The number of complete snapshots so far.
+  private final AtomicLong arrivals = new AtomicLong();
 
   ReceivedStates(
       SnapshotStore store,
@@ -72,6 +98,61 @@ public final class ReceivedStates {
   /// Keeps a snapshot until it is installed. The thread that receives calls this.
   void add(EntryId last, LoadedSnapshot loaded) {
     received.put(last.index(), loaded);
+    arrivals.incrementAndGet();
+  }
+
+  /// Whether a snapshot has to be received and loaded even if the disk has it.
+  boolean needsAgain(EntryId last) {
+    return isAbandoned && !received.containsKey(last.index());
+  }
+
+  /// Requests a snapshot, unless the node gets past this entry meanwhile. Any thread may call this.
+  public void replaceState(long appliedIndex) {
+    stuckAfter.set(appliedIndex);
+    values.wakeLoop();
+  }
+
+  /// The thread that receives calls this if the disk is full.
+  void noRoomFor(SnapshotChunk chunk) {
+    refused.set(chunk);
+  }
+
+  /// Called before each turn.
+  ///
+  /// @return the input for the core if the state is abandoned now; otherwise null
+  public Input.@Nullable StateLost abandonStateIfDue(Applier applier) {
+    if (stuckAfter.get() < 0 && refused.get() == null) {
+      return null;
+    }
+    long arrived = arrivals.get();
+    long applied = applier.applied().index();
+    boolean isStuck = stuckAfter.getAndSet(-1) == applied && applier.isWaiting() && !isAbandoned;
+    boolean isInTheWay = isInTheWay(refused.getAndSet(null), applied);
+    if (!(isStuck || isInTheWay) || awaited != null || !received.isEmpty()) {
+      return null;
+    }
+    isAbandoned = true;
+    if (isInTheWay) {
+      applier.discardState();
+      saver.removeDiscardedState(() -> arrivals.get() == arrived ? Long.MAX_VALUE : 0, () -> {});
+      firstRefusalTick = ticks;
+    } else {
+      applier.awaitSnapshot();
+    }
+    return new Input.StateLost(isInTheWay);
+  }
+
+  private boolean isInTheWay(@Nullable SnapshotChunk chunk, long applied) {
+    if (chunk == null) {
+      return false;
+    }
+    if (lastRefusalTick < ticks - 4 * NO_ROOM_TICKS) {
+      firstRefusalTick = ticks;
+    }
+    lastRefusalTick = ticks;
+    return ticks - firstRefusalTick >= NO_ROOM_TICKS
+        && chunk.snapshot().last().index() > applied
+        && saver.isStateInTheWay(chunk.snapshot().bytes() - chunk.position());
   }
 
   /// The members by a received snapshot; null if it names none, or is installed already.
@@ -95,11 +176,12 @@ public final class ReceivedStates {
     if (known.state() != null) {
       awaited = null;
       applier.restore(known.state());
-    } else if (last.index() > applier.applied().index()) {
+    } else if (last.index() > applier.applied().index() || isAbandoned) {
       awaited = last;
       applier.discardState();
-      saver.removeDiscardedState(last, this::loadAwaited);
+      saver.removeDiscardedState(last::index, this::loadAwaited);
     }
+    isAbandoned = false;
   }
 
   private void loadAwaited() {
@@ -136,7 +218,7 @@ public final class ReceivedStates {
   }
 
   public void tick() {
-    if (isRetryDue && ++ticks % RETRY_TICKS == 0) {
+    if (++ticks % RETRY_TICKS == 0 && isRetryDue) {
       isRetryDue = false;
       moving.execute(this::loadAwaited);
     }

@@ -5,35 +5,29 @@ import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.statemachine.UnreadableValueException;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.storage.NoRoomException;
-import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when a node takes a snapshot, writes it in the background, and removes the files that
-/// are no longer needed afterwards. The loop's thread calls the methods, unless they say otherwise.
-///
-/// A state with large values is saved as a checkpoint, once all members understand that format.
+/// Decides when a node takes a snapshot, and starts a [SnapshotJob] for it. The loop's thread calls
+/// the methods, unless they say otherwise.
 ///
 /// A snapshot is due when the log since the last one has the configured size, and is long enough to
 /// be worth the writes: as long as the last snapshot, or four times as long as the last checkpoint.
 /// While a peer catches up, only the first rule counts, so that a transfer has time to finish. A
-/// snapshot also **frees space** on request, if the disk is nearly full, or if most of the value
-/// files have been unused for a while. It then replaces both older snapshots and the log, so that
-/// cleaned files can be removed at once. If the free space is too small to clean all files, such
-/// snapshots follow each other as long as they free some.
+/// snapshot also **frees space** on request, or if [SpacePolicy] wants that. If the free space is
+/// too small to clean all files, such snapshots follow each other as long as they free some.
 ///
 /// If a snapshot cannot be written, the log stays as it was, and the node tries again.
 public final class SnapshotSaver {
@@ -46,26 +40,30 @@ public final class SnapshotSaver {
 
   private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 4;
 
-  /// A disk is nearly full if it has no space for so many value files and two checkpoints.
-  private static final int FREE_FILES_MIN = 6;
-
-  /// The usual snapshots leave value files of twice the size of the data, and about so many more.
-  private static final int SURPLUS_FILES_MAX = 6;
-
-  /// The time after a snapshot from which unused values cause another one: 15 s by default.
-  private static final int IDLE_TICKS = 1000;
+  /// The free space is measured so often while entries of the size of a value file are applied.
+  private static final int MEASUREMENTS_PER_FILE = 16;
 
   private final NodeStorage storage;
   private final SnapshotStore store;
   private final ValueStore values;
   private final Snapshots.Environment environment;
   private final Consumer<String> report;
+  private final FreeSpace space;
+  private final SpacePolicy policy;
+
+  /// Null for a program, which has no commands that are known to free space.
+  private final @Nullable StoreMachine keys;
 
   /// The defragmentations for which the next turn takes the state.
   private final Queue<CompletableFuture<Void>> defragmentations = new ConcurrentLinkedQueue<>();
 
   /// Bytes of entries applied since the last snapshot was taken.
   private long bytes;
+
+  /// The highest value of `bytes` so far.
+  private long bytesMax;
+
+  private long unmeasuredBytes;
 
   /// The newest snapshot and its two sizes, so that not every turn looks them up.
   private @Nullable Snapshot measured;
@@ -74,10 +72,9 @@ public final class SnapshotSaver {
   private long fileBytes;
 
   private int ticks;
-  private long ticksSinceJob;
 
-  /// Whether entries were applied since the last snapshot that has freed space, or there was none.
-  private boolean hasChanged = true;
+  /// Whether the last snapshot has replaced the log.
+  private boolean hasFreedSpace;
 
   /// Whether the next snapshot frees space, and is due at once.
   private volatile boolean isSpaceWanted;
@@ -99,23 +96,16 @@ public final class SnapshotSaver {
 
   private int ticksSinceFailure;
 
-  /// One snapshot.
-  ///
-  /// @param isRequested whether it is retried after a failure
-  /// @param defragmented the requests that it answers; usually none
-  private record Job(
-      ValueStore.Round round,
-      boolean isRequested,
-      boolean freesSpace,
-      Cleaning cleaning,
-      List<CompletableFuture<Void>> defragmented) {}
-
   /// @param report takes a line about a failure
   SnapshotSaver(
       NodeStorage storage,
       ValueStore values,
+      @Nullable StoreMachine keys,
       Snapshots.Environment environment,
       Consumer<String> report) {
+    this.keys = keys;
+    this.space = new FreeSpace(values.files().disk(), values.options().fileBytes());
+    this.policy = new SpacePolicy(space, values);
     this.storage = storage;
     this.store = storage.snapshots();
     this.values = values;
@@ -134,66 +124,108 @@ public final class SnapshotSaver {
       BooleanSupplier isPeerCatchingUp,
       Consumer<Consumer<@Nullable AppliedState>> state) {
     bytes += newBytes;
-    hasChanged |= newBytes > 0;
+    if (newBytes > 0) {
+      policy.entriesApplied();
+      measureSpaceAfter(newBytes);
+    }
     if (saving) {
       return;
     }
+
     measureNewest();
+    boolean needsSpace = policy.isUrgent();
     if (isUpkeepDue) {
       isUpkeepDue = false;
       upkeep(state);
+      needsSpace |= keys != null && policy.wantsSnapshot((KeySpace) keys.state());
     }
-    if (wanted || isSpaceWanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
-      Job job = nextJob();
+    if (needsSpace && !isSpaceWanted) {
       saving = true;
-      wanted = false;
-      isSpaceWanted = false;
-      hasChanged &= !job.freesSpace;
-      bytes = 0;
-      ticksSinceJob = 0;
-      state.accept(now -> saveInBackground(now, job));
+      afterCompletingFiles(
+          () -> {
+            isSpaceWanted = true;
+            saving = false;
+          });
+    } else if (wanted || isSpaceWanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
+      beginJob(state);
     }
   }
 
-  private Job nextJob() {
+  private void measureSpaceAfter(long newBytes) {
+    unmeasuredBytes += newBytes;
+    if (unmeasuredBytes >= values.options().fileBytes() / MEASUREMENTS_PER_FILE) {
+      unmeasuredBytes = 0;
+      planSpace();
+      if (space.isWatched()) {
+        values.execute(space::measure);
+      }
+    }
+  }
+
+  private void planSpace() {
+    bytesMax = Math.max(bytesMax, bytes);
+    if (keys != null) {
+      space.plan(Math.max(bytesMax, storedBytes()), fileBytes);
+    }
+  }
+
+  private long storedBytes() {
+    return values.files().bytes() + fileBytes;
+  }
+
+  private void beginJob(Consumer<Consumer<@Nullable AppliedState>> state) {
     List<CompletableFuture<Void>> defragmented = new ArrayList<>();
     while (!defragmentations.isEmpty()) {
       defragmented.add(defragmentations.remove());
     }
-    Cleaning cleaning = Cleaning.THOROUGH;
-    if (defragmented.isEmpty()) {
-      cleaning = isNearlyFull() ? Cleaning.URGENT : Cleaning.SPARSE;
-    }
-    return new Job(
-        values.beginRound(),
-        wanted,
-        isSpaceWanted || cleaning != Cleaning.SPARSE,
-        cleaning,
-        defragmented);
-  }
-
-  private boolean isNearlyFull() {
-    return values.isUsed()
-        && values.freeBytes()
-            < (long) FREE_FILES_MIN * values.options().fileBytes() + 2 * fileBytes;
-  }
-
-  private boolean hasManyUnusedValues(AppliedState state) {
-    long surplus = (long) SURPLUS_FILES_MAX * values.options().fileBytes();
-    return state.state().machine() instanceof KeySpace keys
-        && values.files().bytes() > 2 * keys.bytes() + surplus;
+    Cleaning cleaning = defragmented.isEmpty() ? policy.cleaning() : Cleaning.THOROUGH;
+    hasFreedSpace = isSpaceWanted || cleaning != Cleaning.SPARSE;
+    var plan =
+        new SnapshotJob.Plan(
+            values.beginRound(), cleaning, hasFreedSpace, isCheckpointWanted, fileBytes);
+    boolean isRequested = wanted || space.isLow();
+    policy.jobBegins(hasFreedSpace);
+    saving = true;
+    wanted = false;
+    isSpaceWanted = false;
+    bytes = 0;
+    state.accept(now -> save(now, plan, result -> ended(result, isRequested, defragmented)));
   }
 
   private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
     if (isCheckpointWanted && !failed) {
-      state.accept(now -> wanted |= now != null && allowsCheckpoint(now));
-    }
-    if (values.isUsed() && hasChanged && ticksSinceJob >= IDLE_TICKS) {
-      state.accept(now -> isSpaceWanted |= now != null && hasManyUnusedValues(now));
+      state.accept(now -> wanted |= now != null && SnapshotJob.allowsCheckpoint(now));
     }
     if (!values.files().unused().isEmpty()) {
       environment.saving().execute(this::removeUnusedValues); // Their last reader has ended.
     }
+    boolean wasWatched = space.isWatched();
+    planSpace();
+    if (wasWatched || space.isWatched()) {
+      environment.saving().execute(this::restoreReserve);
+    }
+  }
+
+  private void restoreReserve() {
+    if (space.isLow()) {
+      var _ = storage.log().removeSpares();
+    }
+    space.restoreReserve();
+  }
+
+  /// Whether writes that add data have to wait, or are refused.
+  public boolean isSpaceLow() {
+    return space.isLow();
+  }
+
+  /// Whether they are refused, because the node cannot free enough space.
+  public boolean isDiskFull() {
+    return policy.isDiskFull();
+  }
+
+  /// Whether a snapshot that lacks so much space would fit without the node's own state.
+  boolean isStateInTheWay(long missingBytes) {
+    return space.isLow() && missingBytes <= storedBytes() + bytes;
   }
 
   private void measureNewest() {
@@ -206,7 +238,9 @@ public final class SnapshotSaver {
   }
 
   private boolean isDue(BooleanSupplier isPeerCatchingUp) {
-    if (bytes >= Math.max(values.options().fileBytes() / 2, fileBytes) && isNearlyFull()) {
+    if (bytes >= Math.max(values.options().fileBytes() / 2, fileBytes)
+        && space.isNearlyFull()
+        && (space.isLow() || !isPeerCatchingUp.getAsBoolean())) {
       return true;
     }
     if (bytes < storage.snapshotBytes() || store.snapshots().isEmpty()) {
@@ -219,7 +253,10 @@ public final class SnapshotSaver {
   /// Counts a tick, and repeats a request that failed a while ago.
   public void tick() {
     isUpkeepDue |= ++ticks % UPKEEP_TICKS == 0;
-    ticksSinceJob++;
+    policy.tick(saving || isSpaceWanted);
+    if (hasFreedSpace && policy.isLogOverdue()) {
+      environment.inbox().accept(new Input.CompactLog());
+    }
     ticksSinceFailure = failed && !saving ? ticksSinceFailure + 1 : 0;
     if (ticksSinceFailure >= RETRY_TICKS) {
       failed = false;
@@ -253,36 +290,43 @@ public final class SnapshotSaver {
   /// @return fails with an [IOException] if the disk is too full for that
   public CompletableFuture<Void> defragment() {
     CompletableFuture<Void> done = new CompletableFuture<>();
+    afterCompletingFiles(() -> defragmentations.add(done));
+    return done;
+  }
+
+  /// Lets the next snapshot clean the value files that are being written too.
+  private void afterCompletingFiles(Runnable next) {
     environment
         .saving()
         .execute(
             () -> {
               var _ = storage.log().removeSpares();
               values.completeFiles();
-              defragmentations.add(done);
+              next.run();
               values.wakeLoop();
             });
-    return done;
   }
 
-  /// Removes the snapshots before an installed one, and the values of the state that the node has
-  /// just discarded.
+  /// Removes the snapshots before an index, and the values of the state that the node has just
+  /// discarded.
   ///
-  /// @param next runs afterwards, on the thread that receives snapshots
-  void removeDiscardedState(EntryId installed, Runnable next) {
+  /// @param firstKept is asked on the thread that receives snapshots
+  /// @param next runs afterwards on that thread
+  void removeDiscardedState(LongSupplier firstKept, Runnable next) {
     ValueStore.Round round = values.beginRound();
     Runnable remove =
         () -> {
-          removeBefore(installed, round);
+          removeBefore(firstKept.getAsLong(), round);
           next.run();
         };
     // Waits for both threads: a save in progress needs the values, and a load its snapshot.
     environment.saving().execute(() -> environment.moving().execute(remove));
   }
 
-  private void removeBefore(EntryId installed, ValueStore.Round round) {
+  private void removeBefore(long firstKept, ValueStore.Round round) {
     try {
-      store.removeBefore(installed);
+      store.removeBefore(firstKept);
+      values.dropUnused(KeySpace.EMPTY, round, store.valueFiles());
       values.files().keepOnly(store.valueFiles(), round.number());
       removeUnusedValues();
     } catch (IOException e) {
@@ -291,80 +335,54 @@ public final class SnapshotSaver {
     environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
   }
 
-  private void saveInBackground(@Nullable AppliedState now, Job job) {
-    if (now == null) {
-      ended(job, new IOException("the node is loading a snapshot"));
-    } else {
-      environment.saving().execute(() -> ended(job, trySave(now, job)));
+  private void save(
+      @Nullable AppliedState state, SnapshotJob.Plan plan, Consumer<SnapshotJob.Result> done) {
+    if (state == null) {
+      done.accept(
+          new SnapshotJob.Result(new IOException("the node is loading a snapshot"), false, false));
+      return;
+    }
+    Consumer<SnapshotJob.Result> finish =
+        result -> {
+          if (result.failure() instanceof IOException failure) {
+            reportFailure(state.last(), failure);
+          }
+          if (space.isWatched() && !result.canFreeMore()) {
+            space.restoreReserve();
+          }
+          space.measure();
+        };
+    new SnapshotJob(state, plan, store, values, space, environment, finish.andThen(done)).start();
+  }
+
+  private void reportFailure(EntryId last, IOException failure) {
+    report.accept("cannot write the snapshot at " + last.index() + ": " + failure.getMessage());
+    if (failure instanceof NoRoomException && storage.log().removeSpares()) {
+      wanted = true;
     }
   }
 
-  private void ended(Job job, @Nullable IOException failure) {
-    failed = failure != null && (job.isRequested || failed);
+  /// @param isRequested whether the snapshot is retried after a failure
+  /// @param defragmented the requests that it answers; usually none
+  private void ended(
+      SnapshotJob.Result result, boolean isRequested, List<CompletableFuture<Void>> defragmented) {
+    IOException failure = result.failure();
+    failed = failure != null && (isRequested || failed);
+    if (result.isCheckpointCurrent()) {
+      isCheckpointWanted = false;
+    }
+    if (result.canFreeMore()) {
+      defragmentations.addAll(defragmented);
+      defragmented.clear();
+      isSpaceWanted = true;
+    }
     saving = false;
     if (isSpaceWanted) {
       values.wakeLoop();
     }
-    for (CompletableFuture<Void> request : job.defragmented) {
+    for (CompletableFuture<Void> request : defragmented) {
       var _ = failure == null ? request.complete(null) : request.completeExceptionally(failure);
     }
-  }
-
-  /// @return the reason why there is no snapshot of this state now, or null
-  private @Nullable IOException trySave(AppliedState state, Job job) {
-    try {
-      values.dropUnused(state.state().machine(), job.round, store.valueFiles());
-      boolean isWanted = job.freesSpace || (isCheckpointWanted && allowsCheckpoint(state));
-      if (newest() < state.last().index() + (isWanted && state.last().index() > 0 ? 1 : 0)) {
-        save(state, job);
-      }
-      return null;
-    } catch (IOException | UnreadableValueException e) {
-      report.accept("cannot write the snapshot at " + state.last().index() + ": " + e.getMessage());
-      if (e instanceof NoRoomException && storage.log().removeSpares()) {
-        wanted = true;
-      }
-      return e instanceof IOException failure ? failure : new IOException(e.getMessage(), e);
-    }
-  }
-
-  private void save(AppliedState state, Job job) throws IOException {
-    values.write();
-    long valueBytes = values.files().bytes();
-    ValueStore.Cleaned cleaned =
-        values.clean(state.state().machine(), job.round, job.cleaning, fileBytes);
-    Set<Integer> needed = cleaned.needed();
-    if (!needed.isEmpty() && allowsCheckpoint(state)) {
-      values.sync();
-      store.saveCheckpoint(state.last(), state.configuration(), state::writeCheckpoint);
-    } else {
-      var _ = store.save(state.last(), state.configuration(), state::write);
-    }
-    // A snapshot that was received meanwhile still needs its checkpoint.
-    if (allowsCheckpoint(state) && newest() == state.last().index()) {
-      isCheckpointWanted = false;
-    }
-    store.removeAllBut(job.freesSpace ? 1 : 2);
-    environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
-    if (job.freesSpace) {
-      environment.inbox().accept(new Input.CompactLog());
-    }
-    if (store.receiver().isOutdated()) {
-      environment.moving().execute(this::removeOutdatedIncoming);
-    }
-    needed.addAll(store.valueFiles());
-    values.files().keepOnly(needed, job.round.number());
-    removeUnusedValues();
-    values.measureFreeSpace();
-    if (job.freesSpace && !cleaned.isComplete() && values.files().bytes() < valueBytes) {
-      defragmentations.addAll(job.defragmented);
-      job.defragmented.clear();
-      isSpaceWanted = true;
-    }
-  }
-
-  private static boolean allowsCheckpoint(AppliedState state) {
-    return state.formats() >= FormatVersion.RELEASE_0_5;
   }
 
   private void removeUnusedValues() {
@@ -373,33 +391,5 @@ public final class SnapshotSaver {
     } catch (IOException e) {
       report.accept("cannot remove old values: " + e.getMessage());
     }
-  }
-
-  private void removeOutdatedIncoming() {
-    try {
-      store.receiver().removeOutdated();
-    } catch (IOException e) {
-      // The next snapshot or the next start removes it.
-    }
-  }
-
-  private long newest() {
-    List<Snapshot> held = store.snapshots();
-    return held.isEmpty() ? 0 : held.getLast().last().index();
-  }
-
-  /// Stops the node, so that its next start replaces the state. Any thread may call this.
-  public void abandonState(StorageException reason) {
-    environment
-        .saving()
-        .execute(
-            () -> {
-              try {
-                store.setAsideCheckpoints();
-              } catch (IOException e) {
-                throw StorageException.failed(e);
-              }
-              throw reason;
-            });
   }
 }

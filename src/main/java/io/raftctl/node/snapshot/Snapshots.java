@@ -47,12 +47,22 @@ public final class Snapshots {
   /// @param inbox takes inputs for the core, from any thread
   /// @param log takes lines for the operator, from any thread
   public record Environment(
-      Executor saving,
-      Executor moving,
+      JobQueue saving,
+      JobQueue moving,
       Executor loading,
       Transport transport,
       Consumer<Input> inbox,
-      NodeLog log) {}
+      NodeLog log) {
+    public Environment(
+        Executor saving,
+        Executor moving,
+        Executor loading,
+        Transport transport,
+        Consumer<Input> inbox,
+        NodeLog log) {
+      this(new JobQueue(saving), new JobQueue(moving), loading, transport, inbox, log);
+    }
+  }
 
   private final NodeId self;
   private final NodeStorage storage;
@@ -84,7 +94,13 @@ public final class Snapshots {
     this.store = storage.snapshots();
     this.values = values;
     this.environment = environment;
-    this.saver = new SnapshotSaver(storage, values, environment, this::report);
+    this.saver =
+        new SnapshotSaver(
+            storage,
+            values,
+            values.options().hasFiles() ? machine.store() : null,
+            environment,
+            this::report);
     this.received = new ReceivedStates(store, machine, values, saver, environment.moving);
     this.loader =
         new IncomingLoader(
@@ -118,7 +134,7 @@ public final class Snapshots {
       environment.moving.execute(() -> send(chunk));
     }
     for (Message.WithChunk message : work.receive()) {
-      environment.moving.execute(() -> receive(message));
+      environment.moving.execute(() -> receiving(message, () -> receive(message)));
     }
   }
 
@@ -177,7 +193,7 @@ public final class Snapshots {
     reportHeld();
   }
 
-  private void receive(Message.WithChunk message) {
+  private void receive(Message.WithChunk message) throws IOException {
     NodeId from = message.from();
     SnapshotChunk chunk = message.chunk();
     Snapshot snapshot = chunk.snapshot();
@@ -185,36 +201,52 @@ public final class Snapshots {
       report("a chunk of a snapshot from node " + from + " is damaged; it is sent again");
       return;
     }
+    if (store.receiver().has(snapshot) && !received.needsAgain(snapshot.last())) {
+      reportReceived(from, snapshot.last());
+      return;
+    }
+    announce("receiving %s from node %s", snapshot, from);
+    long term =
+        message instanceof Message.WithTerm ofLeader ? ofLeader.term() : SnapshotReceiver.REQUESTED;
+    long stored = store.receiver().receive(term, snapshot, chunk.position(), chunk.data());
+    if (stored == snapshot.bytes()) {
+      loader.sync();
+      then(message, () -> load(message));
+    } else if (stored >= 0) {
+      reportStored(from, snapshot, stored);
+      loader.begin(snapshot);
+    }
+  }
+
+  private void load(Message.WithChunk last) throws IOException {
+    Snapshot snapshot = last.chunk().snapshot();
+    LoadedSnapshot loaded = loader.finish(snapshot);
+    then(last, () -> publish(last.from(), snapshot, loaded));
+  }
+
+  private void then(Message.WithChunk message, JobQueue.Step step) {
+    environment.moving.continueWith(() -> receiving(message, step));
+  }
+
+  private void receiving(Message.WithChunk message, JobQueue.Step step) {
+    NodeId from = message.from();
     try {
-      if (store.receiver().has(snapshot)) {
-        reportReceived(from, snapshot.last());
-        return;
-      }
-      announce("receiving %s from node %s", snapshot, from);
-      long term =
-          message instanceof Message.WithTerm ofLeader
-              ? ofLeader.term()
-              : SnapshotReceiver.REQUESTED;
-      long stored = store.receiver().receive(term, snapshot, chunk.position(), chunk.data());
-      if (stored == snapshot.bytes()) {
-        finish(from, snapshot);
-      } else if (stored >= 0) {
-        reportStored(from, snapshot, stored);
-        loader.begin(snapshot);
-      }
+      step.run();
     } catch (SnapshotDamagedException e) {
       report("a snapshot from node " + from + " is damaged: " + e.getMessage());
-      reportStored(from, snapshot, 0);
+      reportStored(from, message.chunk().snapshot(), 0);
     } catch (IOException | StorageException e) {
       report("cannot store a snapshot from node " + from + ": " + e.getMessage());
       if (e instanceof NoRoomException) {
+        received.noRoomFor(message.chunk());
         storage.log().removeSpares(); // The leader sends the chunk again.
       }
     }
   }
 
-  private void finish(NodeId from, Snapshot snapshot) throws IOException {
-    received.add(snapshot.last(), loader.finish(snapshot));
+  private void publish(NodeId from, Snapshot snapshot, LoadedSnapshot loaded) throws IOException {
+    loader.publish(loaded);
+    received.add(snapshot.last(), loaded);
     store.removeOld();
     report(environment.log, "received " + name(snapshot) + " from node " + from);
     reportReceived(from, snapshot.last());

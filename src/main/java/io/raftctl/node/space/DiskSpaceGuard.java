@@ -37,7 +37,7 @@ public final class DiskSpaceGuard {
   private int retries;
 
   /// @param wantSnapshot requests a snapshot as soon as possible
-  /// @param valuesLackRoom whether the disk is too full for large values, even if the log has space
+  /// @param valuesLackRoom whether the disk is too full for more data, even if the log has space
   public DiskSpaceGuard(LogStore store, Runnable wantSnapshot, BooleanSupplier valuesLackRoom) {
     this.valuesLackRoom = valuesLackRoom;
     this.store = store;
@@ -64,7 +64,7 @@ public final class DiskSpaceGuard {
     }
     DiskSpace room = store.reserve(demand);
     if (valuesLackRoom.getAsBoolean()) {
-      room = room.reserveOnly();
+      room = room.onFullDisk();
     }
     if (!room.isShort() && !wasShort) {
       return arrived;

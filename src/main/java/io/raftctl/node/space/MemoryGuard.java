@@ -114,7 +114,8 @@ public final class MemoryGuard {
     quotaIsUsed = leads && quotaPermille.getAsInt() >= enough;
   }
 
-  private boolean frees(Input.Propose proposal) {
+  /// Whether a command leaves the state no larger than before.
+  public boolean frees(Input.Propose proposal) {
     byte[] command = CommandEnvelope.decode(proposal.data()).machineCommand();
     return command == null || frees.test(command);
   }

@@ -142,7 +142,7 @@ public final class CorruptValues {
     return true;
   }
 
-  /// Overwrites the corrupt value of a pair with the copy of a peer. It waits for the disk, and
+  /// Overwrites the corrupt value of a pair with a copy. It waits for the disk, and
   /// [ValueFiles#syncRepairs] makes it durable.
   ///
   /// @return false if the copy is another value
@@ -155,6 +155,11 @@ public final class CorruptValues {
     repaired.incrementAndGet();
     forget(place);
     return true;
+  }
+
+  /// The description with which a copy of a pair's value is found.
+  public static LostValue describe(KeyValue pair) {
+    return LostValue.of(pair, placeOf(pair));
   }
 
   private static ValuePlace placeOf(KeyValue pair) {

@@ -34,6 +34,11 @@ public record ValueOptions(
     return new ValueOptions(SMALL_BYTES_MAX, FILE_BYTES, unwrittenBytesMax, heapBytes / 8);
   }
 
+  /// False if all values stay in the heap.
+  public boolean hasFiles() {
+    return smallBytesMax < Integer.MAX_VALUE;
+  }
+
   /// The values of one write have about this size.
   long batchBytes() {
     return Math.clamp(unwrittenBytesMax / 4, 1, BATCH_BYTES_MAX);

@@ -67,7 +67,7 @@ public final class ValueStore implements Values, AutoCloseable {
   private final AtomicBoolean isWritePlanned = new AtomicBoolean();
   private volatile boolean isUsed;
   private volatile boolean isDiskFull;
-  private volatile long freeBytes = Long.MAX_VALUE;
+
   private int ticks;
 
   /// The value that was kept last, or null. Owned by the loop's thread.
@@ -165,7 +165,6 @@ public final class ValueStore implements Values, AutoCloseable {
 
   private void writePlanned() {
     isWritePlanned.set(false);
-    measureFreeSpace();
     try {
       write();
     } catch (NoRoomException e) {
@@ -263,12 +262,9 @@ public final class ValueStore implements Values, AutoCloseable {
   /// Moves the values of a state out of sparse files. It waits for the disk, and only the thread
   /// that saves snapshots calls it.
   ///
-  /// @param reservedBytes the space that the next checkpoint needs. The copies take at most half of
-  ///   the rest, and leave the other half to new entries and values
-  public Cleaned clean(
-      StateMachine.State state, Round round, Cleaning cleaning, long reservedBytes) {
-    return cleaner.clean(
-        valuesOf(state), round.number, cleaning, (files.freeBytes() - reservedBytes) / 2);
+  /// @param budgetBytes the most that it copies
+  public Cleaned clean(StateMachine.State state, Round round, Cleaning cleaning, long budgetBytes) {
+    return cleaner.clean(valuesOf(state), round.number, cleaning, budgetBytes);
   }
 
   /// The files that have values of a state now. It takes time for each key.
@@ -276,16 +272,6 @@ public final class ValueStore implements Values, AutoCloseable {
     Set<Integer> numbers = new TreeSet<>();
     state.forEachLargeValue(value -> numbers.add(((DiskValue) value).file()));
     return numbers;
-  }
-
-  /// The free space on the disk at the last [#measureFreeSpace].
-  public long freeBytes() {
-    return freeBytes;
-  }
-
-  /// It may wait for the disk.
-  public void measureFreeSpace() {
-    freeBytes = files.freeBytes();
   }
 
   private List<DiskValue> valuesOf(StateMachine.State state) {

@@ -96,6 +96,8 @@ public final class Progress {
   /// Whether the peer's disk was full by its last report.
   private boolean shortOfRoom;
 
+  private boolean takesDeletions;
+
   /// @param heartbeatTicks a probe is first repeated so many ticks after its answer is due
   /// @param timeoutTicks the number of ticks after which a stream has stalled or the peer is silent
   public Progress(long nextIndex, int heartbeatTicks, int timeoutTicks) {
@@ -132,6 +134,10 @@ public final class Progress {
 
   public boolean shortOfRoom() {
     return shortOfRoom;
+  }
+
+  public boolean takesDeletions() {
+    return takesDeletions;
   }
 
   /// Whether the next message should contain only one entry, because it may be sent in vain.
@@ -252,10 +258,11 @@ public final class Progress {
   }
 
   /// @param isShort whether the peer reports a full disk
-  public void roundAnswered(long answered, boolean isShort) {
+  public void roundAnswered(long answered, boolean isShort, boolean hasLogSpace) {
     if (answered >= round) {
       round = answered;
       shortOfRoom = isShort;
+      takesDeletions = hasLogSpace;
     }
     onPromise();
   }

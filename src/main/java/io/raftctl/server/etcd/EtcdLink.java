@@ -7,6 +7,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
 import io.raftctl.node.Cancellation;
+import io.raftctl.node.values.LostValue;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmType;
@@ -31,12 +32,15 @@ import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.LeaderLink;
+import io.raftctl.service.store.ValueSearch;
 import io.raftctl.service.store.lease.LeaseService;
+import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -104,9 +108,9 @@ public final class EtcdLink implements LeaderLink {
   }
 
   @Override
-  public CompletableFuture<Result.Range> readStale(Forwarding to, Request.Range range) {
-    var request = ForwardedMessages.range(range).toBuilder().setSerializable(true).build();
-    return send(to, KVGrpc.getRangeMethod(), request).thenApply(ForwardedMessages::result);
+  public CompletableFuture<ValueSearch.Found> findValues(Forwarding to, List<LostValue> wanted) {
+    KeySpace own = (KeySpace) Objects.requireNonNull(served.store()).state();
+    return new ValueRequest(this, to, wanted, own).send();
   }
 
   @Override

@@ -112,7 +112,7 @@ public final class HealthProbe {
   private String reason(Check check) {
     NodeStatus now = served.node().status();
     return switch (check) {
-      case DATA_CORRUPTION -> now.damage().any() ? now.damage().text() : "";
+      case DATA_CORRUPTION -> served.node().corruption();
       case SERIALIZABLE_READ -> served.node().halted() == null ? "" : "etcdserver: server stopped";
       case LINEARIZABLE_READ -> now.leader() == null ? "etcdserver: no leader" : read();
       case NON_LEARNER -> now.members().staysLearner(now.id()) ? "not supported for learner" : "";

@@ -59,7 +59,11 @@ public final class KvMethods {
         RpcMethod.unary(RpcMethod.withViews(KVGrpc.getDeleteRangeMethod()), WRITE, this::delete),
         RpcMethod.unary(RpcMethod.withViews(KVGrpc.getTxnMethod()), READ, this::txn),
         RpcMethod.unary(KVGrpc.getCompactMethod(), WRITE, this::compact),
-        RpcMethod.unary(RelayGrpc.getPutsMethod(), WRITE, this::puts));
+        RpcMethod.unary(RelayGrpc.getPutsMethod(), WRITE, this::puts),
+        RpcMethod.blocking(
+            RelayGrpc.getFindValuesMethod(),
+            READ,
+            (caller, request) -> ValueRequest.answer(store, caller, request)));
   }
 
   private CompletableFuture<Object> range(Caller caller, RangeRequest message) {

@@ -78,6 +78,7 @@ public final class MaintenanceMethods {
   private StatusResponse status() {
     NodeStatus now = served.node().status();
     KeySpace keys = store.localKeys();
+    long bytesInUse = store.bytesInUse();
     StatusResponse.Builder reply =
         StatusResponse.newBuilder()
             .setHeader(ids.header(keys.revision()))
@@ -85,8 +86,8 @@ public final class MaintenanceMethods {
             .setStorageVersion(EtcdSettings.CLUSTER_VERSION)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setDbSizeQuota(store.shownBytesMax(quotaBytes, Runtime.getRuntime().maxMemory()))
-            .setDbSize(store.shownBytes())
-            .setDbSizeInUse(store.shownBytes())
+            .setDbSize(bytesInUse + store.unusedBytes())
+            .setDbSizeInUse(bytesInUse)
             .setRaftIndex(now.commitIndex())
             .setRaftTerm(now.term())
             .setRaftAppliedIndex(now.appliedIndex())

@@ -76,10 +76,14 @@ final class EtcdMetrics {
         "etcd_server_quota_backend_bytes",
         "The size at which writes are refused",
         () -> store.shownBytesMax(settings.quotaBytes(), Runtime.getRuntime().maxMemory()));
-    for (String name : List.of("in_bytes", "in_use_in_bytes")) {
-      table.gauge(
-          "etcd_mvcc_db_total_size_" + name, "The size of keys and history", store::shownBytes);
-    }
+    table.gauge(
+        "etcd_mvcc_db_total_size_in_bytes",
+        "The size of keys and history, and of the values that defrag would free",
+        () -> store.bytesInUse() + store.unusedBytes());
+    table.gauge(
+        "etcd_mvcc_db_total_size_in_use_in_bytes",
+        "The size of keys and history",
+        store::bytesInUse);
     table.histogram(
         "etcd_disk_wal_fsync_duration_seconds", "Fsyncs of the write-ahead log", counters.syncs());
     table.histogram(

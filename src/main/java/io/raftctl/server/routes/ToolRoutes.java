@@ -46,8 +46,9 @@ public final class ToolRoutes {
     if (served.node().halted() != null) {
       return live();
     }
+    String corruption = served.node().corruption();
+    String damage = corruption.isEmpty() ? "" : "; " + corruption;
     if (status.leader() == null) {
-      String damage = status.damage().any() ? "; " + status.damage().text() : "";
       return line(503, "no leader is known" + damage);
     }
     if (!served.node().hasCaughtUpOnce()) {
@@ -58,6 +59,6 @@ public final class ToolRoutes {
     }
     String disk = status.diskFull() ? "; the disk of this node is full" : "";
     String memory = status.memoryFull() ? "; the memory of this node is full or at its quota" : "";
-    return line(200, "ok, node " + status.leader() + " leads" + disk + memory);
+    return line(200, "ok, node " + status.leader() + " leads" + disk + memory + damage);
   }
 }

@@ -159,7 +159,7 @@ public final class ServedNode {
             status.firstIndex(),
             status.snapshotIndex(),
             program == null ? "" : program.health().text(),
-            status.damage().text(),
+            node.corruption(),
             status.diskFull(),
             status.memoryFull(),
             awaited == null ? null : texts(awaited),

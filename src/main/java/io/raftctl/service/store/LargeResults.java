@@ -5,9 +5,12 @@ import io.raftctl.node.values.ValueStore;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.budget.Share;
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /// Reads the large values of results from the disk, within the memory that the node has for reads.
 /// Any thread may call, and no call waits.
@@ -36,7 +39,7 @@ final class LargeResults {
   /// The result with its values in the heap, unless it is long.
   ///
   /// @param listBytes the memory that the result takes without its values
-  CompletableFuture<Result> loaded(Caller caller, Result result, long listBytes) {
+  CompletableFuture<Result> loaded(Caller caller, KeySpace keys, Result result, long listBytes) {
     long bytes = result.largeBytes();
     if (bytes == 0) {
       return CompletableFuture.completedFuture(result);
@@ -44,7 +47,7 @@ final class LargeResults {
     if (bytes <= SHORT_BYTES_MAX) {
       return CompletableFuture.supplyAsync(result::loaded, atLength);
     }
-    keepValues(caller);
+    keepValues(caller).accept(keys);
     long share = caller.memory().account().limit(Share.READS) / LOADED_SHARE_DIVISOR;
     // Some APIs send the value of a single key as a whole.
     boolean isOneKey = result instanceof Result.Range range && range.pairs().size() == 1;
@@ -64,10 +67,15 @@ final class LargeResults {
 
   /// Keeps the values of the current state on the disk until the caller's request has ended, even
   /// if they are compacted meanwhile.
-  void keepValues(Caller caller) {
+  ///
+  /// @return takes the state that the request reads, so that later files are not kept
+  Consumer<KeySpace> keepValues(Caller caller) {
     ValueStore values = node.values();
-    if (values != null) {
-      caller.memory().onClose(values.files().pin()::close);
+    if (values == null) {
+      return _ -> {};
     }
+    ValueFiles.Pin pin = values.files().pin();
+    caller.memory().onClose(pin::close);
+    return keys -> pin.narrowTo(() -> values.filesOf(keys));
   }
 }

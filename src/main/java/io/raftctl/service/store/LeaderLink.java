@@ -1,9 +1,11 @@
 package io.raftctl.service.store;
 
+import io.raftctl.node.values.LostValue;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.store.lease.LeaseLink;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Carries a request to the [StoreService] of the leader, where it arrives through
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 public interface LeaderLink extends LeaseLink {
   CompletableFuture<? extends Result> execute(LeaderForwarder.Forwarding to, Request request);
 
-  /// Reads from the keys that any node has, whether it leads or not.
-  CompletableFuture<Result.Range> readStale(LeaderForwarder.Forwarding to, Request.Range range);
+  /// Asks any node for values, whether it leads or not.
+  CompletableFuture<ValueSearch.Found> findValues(
+      LeaderForwarder.Forwarding to, List<LostValue> wanted);
 }

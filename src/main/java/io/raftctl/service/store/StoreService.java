@@ -6,6 +6,8 @@ import io.raftctl.api.NodeLog;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.snapshot.SnapshotSaver;
+import io.raftctl.node.values.LostValue;
+import io.raftctl.node.values.ValueStore;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
@@ -104,16 +106,21 @@ public final class StoreService {
   /// The keys with all acknowledged writes. As in etcd, a node that has lost its leader gives its
   /// own keys, so that a cluster without a quorum can be saved.
   public CompletableFuture<KeySpace> keysForBackup(Caller caller) {
-    largeResults.keepValues(caller);
+    Consumer<KeySpace> keepOnly = largeResults.keepValues(caller);
     KeySpace own = node.status().leader() == null ? store.staleKeys() : null;
-    return own == null ? currentKeys(caller) : CompletableFuture.completedFuture(own);
+    CompletableFuture<KeySpace> keys =
+        own == null ? currentKeys(caller) : CompletableFuture.completedFuture(own);
+    var _ = keys.thenAccept(keepOnly);
+    return keys;
   }
 
   /// The keys of this node for a hash, which etcd gives only to root.
   public KeySpace keysToHash(Caller caller) {
     caller.permissions().requireRootIfUser();
-    largeResults.keepValues(caller);
-    return localKeys();
+    Consumer<KeySpace> keepOnly = largeResults.keepValues(caller);
+    KeySpace keys = localKeys();
+    keepOnly.accept(keys);
+    return keys;
   }
 
   /// Frees the disk space of this node that its keys and their history do not need.
@@ -170,9 +177,22 @@ public final class StoreService {
     return store.keysOrNone();
   }
 
-  /// The size that etcd's status and metrics show. It is never 0, because tools divide by it.
-  public long shownBytes() {
+  /// The size of keys and history. It is never 0, because tools divide by it.
+  public long bytesInUse() {
     return Math.max(1, localKeys().bytes());
+  }
+
+  /// The size of the values that [#defragment] would free.
+  public long unusedBytes() {
+    ValueStore values = node.values();
+    long fileBytes = values == null ? 0 : values.files().bytes();
+    return fileBytes == 0 ? 0 : Math.max(0, fileBytes - localKeys().largeBytes());
+  }
+
+  /// Answers a peer that has lost values. It waits for the disk.
+  public ValueSearch.Found findValues(Caller caller, List<LostValue> wanted) {
+    wanted.forEach(value -> caller.requireRead(KeyRange.key(value.key())));
+    return new ValueSearch(node, store.local()).find(wanted);
   }
 
   /// Reads linearizably, or writes.
@@ -226,7 +246,9 @@ public final class StoreService {
                 .awaitRead(bytes)
                 .thenApplyAsync(_ -> select(keys, request, type), atLength);
     return store.local().values().isUsed()
-        ? selected.thenCompose(it -> largeResults.loaded(caller, it, bytes)).thenApply(type::cast)
+        ? selected
+            .thenCompose(it -> largeResults.loaded(caller, keys, it, bytes))
+            .thenApply(type::cast)
         : selected;
   }
 

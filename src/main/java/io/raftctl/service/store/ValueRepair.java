@@ -1,46 +1,42 @@
 package io.raftctl.service.store;
 
-import io.raftctl.api.EtcdError;
 import io.raftctl.api.NodeLog;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.node.values.CorruptValues;
+import io.raftctl.node.values.LoggedValues;
+import io.raftctl.node.values.LostValue;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
-import io.raftctl.service.RequestException;
-import io.raftctl.statemachine.UnreadableValueException;
-import io.raftctl.storage.StorageException;
-import io.raftctl.store.CommandText;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
-import io.raftctl.store.request.Request;
-import io.raftctl.store.request.Result;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.LongStream;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Fetches the values that are corrupt on this node's disk from its peers.
+/// Repairs the values that are corrupt on this node's disk, with copies from its own log or from
+/// its peers ([ValueSearch]).
 ///
-/// It asks for the key with a stale read, which nodes of every release with revisions answer, also
-/// without a leader. A copy counts only if it has the length and the checksum of the lost value.
-/// Values that a reader waits for come first. A leader whose next command needs one transfers its
-/// leadership, so that the other nodes keep taking writes.
-///
-/// The peers may have compacted a value that this node needs for its next command. Then only a
-/// snapshot helps, and the node stops, so that its next start requests one.
+/// Values that a reader waits for are requested first. A leader whose next command needs one
+/// transfers its leadership, so that the other nodes keep taking writes. If they have compacted
+/// such a value, the node gets a snapshot from them.
 final class ValueRepair {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -51,11 +47,6 @@ final class ValueRepair {
 
   /// Peers that are starting answer soon, so the operator is warned only from this pause on.
   private static final Duration WARNING_PAUSE = Duration.ofSeconds(3);
-
-  /// The limits of one round, whose values are requested at the same time.
-  private static final int ROUND_VALUES_MAX = 128;
-
-  private static final long ROUND_BYTES_MAX = 4 << 20;
 
   private final Node node;
   private final KeyValueStore store;
@@ -74,20 +65,20 @@ final class ValueRepair {
   /// The number of values that this pass has repaired.
   private int repaired;
 
-  /// A value of this pass that a peer has compacted, and one that no peer has sent; or null.
-  private @Nullable KeyValue compacted;
+  /// The peers that have not failed in this pass.
+  private final List<NodeId> peers = new ArrayList<>();
 
+  /// Whether a peer has compacted a value of this pass.
+  private boolean isCompacted;
+
+  /// A value of this pass that no peer has sent, or null.
   private @Nullable KeyValue missing;
 
-  /// In the order of their priority.
-  private enum Outcome {
-    REPAIRED,
-    /// A peer has compacted a revision that this node can still read.
-    COMPACTED,
-    FAILED
-  }
+  /// The last applied entry at the start of this pass.
+  private long appliedIndex;
 
-  private record Question(NodeId peer, long revision) {}
+  /// The values that the own log lacked at the last search.
+  private List<LostValue> unlogged = List.of();
 
   ValueRepair(Node node, KeyValueStore store, LeaderLink link, Background background, NodeLog log) {
     this.node = node;
@@ -114,9 +105,41 @@ final class ValueRepair {
 
   private void beginPass() {
     handOverIfBlocked();
+    NodeStatus status = node.status();
+    appliedIndex = status.appliedIndex();
+    peers.clear();
+    status.members().members().stream().filter(it -> !it.equals(status.id())).forEach(peers::add);
     corrupt().checkNeighbours(keys());
-    remaining.addAll(corrupt().in(this::keys));
+    Map<LostValue, KeyValue> lost = new LinkedHashMap<>();
+    for (KeyValue pair : corrupt().in(this::keys)) {
+      if (corrupt().recheck(pair)) {
+        repaired++;
+      } else {
+        lost.put(CorruptValues.describe(pair), pair);
+      }
+    }
+    handOverIfBlocked();
+    repairFromLog(lost);
+    remaining.addAll(lost.values());
     round();
+  }
+
+  /// Removes the values that it repairs. A command that waits for a value may contain it too.
+  private void repairFromLog(Map<LostValue, KeyValue> lost) {
+    List<LostValue> wanted = List.copyOf(lost.keySet());
+    if (wanted.isEmpty() || (wanted.equals(unlogged) && !store.needsCorruptValue())) {
+      return;
+    }
+    Set<LostValue> absent = new LinkedHashSet<>(wanted);
+    BiConsumer<LostValue, Bytes> found =
+        (value, copy) -> {
+          absent.remove(value);
+          if (use(Objects.requireNonNull(lost.get(value)), copy)) {
+            lost.remove(value);
+          }
+        };
+    node.scanLog(new LoggedValues(wanted, found)::search);
+    unlogged = List.copyOf(absent);
   }
 
   private void handOverIfBlocked() {
@@ -129,124 +152,100 @@ final class ValueRepair {
     if (node.halted() != null) {
       return;
     }
+    syncRepairs();
     handOverIfBlocked();
     List<KeyValue> wanted = next();
     if (wanted.isEmpty()) {
       endPass();
-      return;
+    } else {
+      ask(wanted, List.copyOf(peers));
     }
-    List<CompletableFuture<Outcome>> outcomes = wanted.stream().map(this::repair).toList();
-    var _ =
-        CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
-            .whenComplete((_, _) -> background.soon(() -> ended(wanted, outcomes)));
   }
 
   private List<KeyValue> next() {
     corrupt().takeAwaited(remaining).forEach(remaining::addFirst);
-
     List<KeyValue> taken = new ArrayList<>();
     long bytes = 0;
-    while (!remaining.isEmpty() && taken.size() < ROUND_VALUES_MAX && bytes < ROUND_BYTES_MAX) {
+    while (!remaining.isEmpty() && taken.size() < ValueSearch.VALUES_MAX) {
+      bytes += remaining.getFirst().length();
+      if (bytes > ValueSearch.BYTES_MAX && !taken.isEmpty()) {
+        break;
+      }
       taken.add(remaining.removeFirst());
-      bytes += taken.getLast().valueLength();
     }
     return taken;
   }
 
-  private CompletableFuture<Outcome> repair(KeyValue pair) {
-    if (corrupt().recheck(pair)) {
-      return CompletableFuture.completedFuture(Outcome.REPAIRED);
+  /// Asks one peer after another for the values that are still missing.
+  private void ask(List<KeyValue> wanted, List<NodeId> unasked) {
+    if (wanted.isEmpty() || unasked.isEmpty()) {
+      missing = wanted.isEmpty() ? missing : wanted.getFirst();
+      background.soon(this::round);
+      return;
     }
-    KeySpace keys = keys();
-    long oldest = Math.max(pair.modRevision(), keys.compactedRevision());
-    List<Question> questions = new ArrayList<>();
-    for (NodeId peer : node.status().members().members()) {
-      if (!peer.equals(node.status().id())) {
-        // A peer that has compacted more may have the value at a later revision. 0 is its newest.
-        LongStream.of(oldest, keys.revision(), 0)
-            .distinct()
-            .forEach(revision -> questions.add(new Question(peer, revision)));
+    NodeId peer = unasked.getFirst();
+    List<NodeId> others = unasked.subList(1, unasked.size());
+    var to = new LeaderForwarder.Forwarding(peer, Caller.NODE.withTimeout(TIMEOUT), false, false);
+    var _ =
+        link.findValues(to, wanted.stream().map(CorruptValues::describe).toList())
+            .whenComplete(
+                (found, _) -> background.soon(() -> ask(use(wanted, peer, found), others)));
+  }
+
+  /// @param found null if the peer has failed
+  /// @return the values that are still missing
+  private List<KeyValue> use(
+      List<KeyValue> wanted, NodeId peer, ValueSearch.@Nullable Found found) {
+    if (found == null || found.copies().size() != wanted.size()) {
+      peers.remove(peer);
+      return wanted;
+    }
+    isCompacted |= found.hasCompacted();
+    List<KeyValue> left = new ArrayList<>();
+    for (int at = 0; at < wanted.size(); at++) {
+      if (!use(wanted.get(at), found.copies().get(at))) {
+        left.add(wanted.get(at));
       }
     }
-    return ask(pair, questions, Outcome.FAILED);
+    return left;
   }
 
-  /// Asks one question after another, until the value is repaired.
-  private CompletableFuture<Outcome> ask(KeyValue pair, List<Question> questions, Outcome best) {
-    if (questions.isEmpty() || best == Outcome.REPAIRED) {
-      return CompletableFuture.completedFuture(best);
-    }
-    Question next = questions.getFirst();
-    var to =
-        new LeaderForwarder.Forwarding(next.peer, Caller.NODE.withTimeout(TIMEOUT), false, false);
-    CompletableFuture<Outcome> answered = new CompletableFuture<>();
-    var _ =
-        link.readStale(to, Request.Range.of(KeyRange.key(pair.key())).at(next.revision))
-            .whenComplete(
-                (found, failure) ->
-                    background.soon(
-                        () -> answered.complete(failure == null ? use(pair, found) : of(failure))));
-    return answered.thenCompose(
-        outcome ->
-            ask(
-                pair,
-                questions.subList(1, questions.size()),
-                Collections.min(List.of(best, outcome))));
-  }
-
-  private Outcome use(KeyValue pair, Result.Range found) {
+  private boolean use(KeyValue pair, Bytes copy) {
     try {
-      boolean isRepaired =
-          !found.pairs().isEmpty()
-              && corrupt().repair(pair, found.pairs().getFirst().value().shared());
-      return isRepaired ? Outcome.REPAIRED : Outcome.FAILED;
+      boolean isRepaired = corrupt().repair(pair, copy.shared());
+      repaired += isRepaired ? 1 : 0;
+      return isRepaired;
     } catch (IOException e) {
       warn("cannot repair a value: " + e.getMessage());
-      return Outcome.FAILED;
+      return false;
     }
   }
 
-  private static Outcome of(Throwable failure) {
-    return RequestException.unwrap(failure) instanceof RequestException problem
-            && problem.problem().etcdError() == EtcdError.COMPACTED
-        ? Outcome.COMPACTED
-        : Outcome.FAILED;
-  }
-
-  private void ended(List<KeyValue> wanted, List<CompletableFuture<Outcome>> outcomes) {
-
-    for (int at = 0; at < wanted.size(); at++) {
-      switch (outcomes.get(at).join()) {
-        case REPAIRED -> repaired++;
-        case COMPACTED -> compacted = wanted.get(at);
-        case FAILED -> missing = wanted.get(at);
-      }
-    }
+  private void syncRepairs() {
     try {
       Objects.requireNonNull(node.values()).files().syncRepairs();
     } catch (IOException e) {
       warn("cannot repair a value: " + e.getMessage());
     }
-    round();
   }
 
   /// Called when each corrupt value was requested once.
   private void endPass() {
     if (repaired > 0) {
       log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
-    } else if (compacted != null && store.needsCorruptValue()) {
-      Objects.requireNonNull(node.saver()).abandonState(lost(compacted));
-      return;
+    } else if (isCompacted && store.needsCorruptValue()) {
+      warn("the other nodes have compacted a value that is corrupt here; requesting a snapshot");
+      node.replaceState(appliedIndex);
     }
-    if (missing != null && pause.compareTo(WARNING_PAUSE) >= 0) {
+    if (missing != null && !isCompacted && pause.compareTo(WARNING_PAUSE) >= 0) {
       warn(
           "no peer has sent an intact copy of the value of %s; see docs/operate/repair.md"
-              .formatted(name(missing)));
+              .formatted(CorruptValues.describe(missing)));
     }
-    boolean hasFailed = repaired == 0 && (compacted != null || missing != null);
+    boolean hasFailed = repaired == 0 && missing != null;
     pause = hasFailed ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MIN;
     repaired = 0;
-    compacted = null;
+    isCompacted = false;
     missing = null;
 
     background.after(
@@ -257,17 +256,6 @@ final class ValueRepair {
             request();
           }
         });
-  }
-
-  private static StorageException lost(KeyValue pair) {
-    return new StorageException(
-        "the value of %s is corrupt, and the other nodes have compacted it".formatted(name(pair)),
-        "start the node again, and it gets a snapshot from them",
-        new UnreadableValueException("no peer has the value"));
-  }
-
-  private static String name(KeyValue pair) {
-    return CommandText.quote(pair.key().start(200)) + " at revision " + pair.modRevision();
   }
 
   private void warn(String line) {

@@ -20,11 +20,13 @@ import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.values.CorruptValueException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,7 @@ public final class Survivor implements Closeable {
   private final Inspection log;
   private @Nullable String snapshot;
   private EntryId base = EntryId.NONE;
+  private boolean hasCorruptValues;
 
   /// The first entry that is omitted because its command is damaged on this disk, or 0.
   private final long givenUp;
@@ -155,10 +158,38 @@ public final class Survivor implements Closeable {
     return term() + 1;
   }
 
-  /// Passes on the sections of the snapshot up to [#base()], if there is one.
+  /// Whether the snapshot is a checkpoint that refers to corrupt values, and no other one can
+  /// replace it.
+  public boolean hasCorruptValues() {
+    return hasCorruptValues;
+  }
+
+  public Disk disk() {
+    return disk;
+  }
+
+  /// Passes on the sections of the snapshot up to [#base()], if there is one. It may be a
+  /// checkpoint.
   public void sections(SnapshotReader.Sections taker) throws IOException {
     if (snapshot != null) {
-      SnapshotStore.inspect(disk, identity.cluster(), snapshot, reader -> reader.sections(taker));
+      var _ = load(reader -> reader.sections(taker));
+    }
+  }
+
+  /// Reads that snapshot, which must exist.
+  public <T> T load(SnapshotStore.Loader<T> loader) throws IOException {
+    return SnapshotStore.inspectWithoutValues(
+            disk, identity.cluster(), Objects.requireNonNull(snapshot), loader)
+        .value();
+  }
+
+  /// Passes on all intact entries on the disk, also those that the snapshot contains.
+  public void allEntries(Consumer<Entry> taker) throws IOException {
+    Inspection.Walk walk = log.walk(log.terms().firstIndex());
+    for (Inspection.Found found = walk.next(); found != null; found = walk.next()) {
+      if (found.data() instanceof byte[] data) {
+        taker.accept(new Entry(found.id(), found.kind(), data));
+      }
     }
   }
 
@@ -238,6 +269,9 @@ public final class Survivor implements Closeable {
   /// @throws StorageException if the directory is in use, or the cluster's name is the old one
   public void recoverInto(Restore target, LogOptions options) throws IOException {
     requireOther(target.cluster());
+    if (hasCorruptValues) {
+      throw new StorageException(disk + " has corrupt values", "use 'raftctl recover'");
+    }
     target.create(
         last(),
         identity.cluster(),
@@ -252,6 +286,25 @@ public final class Survivor implements Closeable {
         });
   }
 
+  /// The same with one snapshot in place of all data.
+  ///
+  /// @param state writes the state after [#last()]
+  public void recoverInto(Restore target, LogOptions options, SnapshotStore.Body state)
+      throws IOException {
+    requireOther(target.cluster());
+    target.create(
+        last(),
+        identity.cluster(),
+        options,
+        owner -> {
+          var _ = target.save(last(), state);
+          try (SegmentedLog empty = SegmentedLog.open(target.disk(), owner, options)) {
+            beginLog(empty, last());
+            empty.sync();
+          }
+        });
+  }
+
   @Override
   public void close() throws IOException {
     log.close();
@@ -260,6 +313,7 @@ public final class Survivor implements Closeable {
   /// Finds the newest intact snapshot that reaches the log.
   private void findSnapshot() throws IOException {
     String why = "it is missing";
+    List<String> withCorruptValues = new ArrayList<>();
     for (String name : SnapshotNames.names(disk).reversed()) {
       try {
         EntryId last =
@@ -273,7 +327,20 @@ public final class Survivor implements Closeable {
         }
       } catch (SnapshotDamagedException e) {
         why = String.valueOf(e.getMessage());
+        if (e.getCause() instanceof CorruptValueException
+            && SnapshotNames.index(name) >= log.terms().base().index()) {
+          withCorruptValues.add(name);
+        }
       }
+    }
+    // A whole log replaces the snapshots, unless a crash has left it behind them.
+    if (!withCorruptValues.isEmpty()
+        && (log.terms().base().index() > 0
+            || log.terms().lastIndex() < SnapshotNames.index(withCorruptValues.getFirst()))) {
+      snapshot = withCorruptValues.getFirst();
+      base = load(SnapshotReader::verify).last();
+      hasCorruptValues = true;
+      return;
     }
     if (log.terms().base().index() > 0) {
       throw StorageException.damaged(
@@ -290,11 +357,15 @@ public final class Survivor implements Closeable {
     return log.terms().contains(base);
   }
 
-  private void copyLog(SegmentedLog copy) throws IOException {
-    copy.write(new HardState(newTerm(), null), List.of());
-    if (base.index() > 0) {
-      copy.startAfter(base);
+  private void beginLog(SegmentedLog empty, EntryId before) {
+    empty.write(new HardState(newTerm(), null), List.of());
+    if (before.index() > 0) {
+      empty.startAfter(before);
     }
+  }
+
+  private void copyLog(SegmentedLog copy) throws IOException {
+    beginLog(copy, base);
     Batch batch = new Batch(copy);
     entries(batch::take);
     batch.write();

@@ -99,7 +99,8 @@ public final class Restore {
     return save(reader.header().last(), writer -> copy(reader, writer));
   }
 
-  private Snapshot save(EntryId last, SnapshotStore.Body body) throws IOException {
+  /// Writes a snapshot to the new directory.
+  public Snapshot save(EntryId last, SnapshotStore.Body body) throws IOException {
     return SnapshotStore.open(disk, cluster).save(last, new byte[0], body);
   }
 

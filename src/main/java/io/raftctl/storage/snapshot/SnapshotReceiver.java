@@ -89,12 +89,15 @@ public final class SnapshotReceiver {
     return current().newReader(store);
   }
 
-  /// Syncs the completely received snapshot, and waits until it is loaded. [#publish] or
-  /// [#publishAsValueFile] follows.
+  /// Syncs the completely received snapshot.
+  public void sync() throws IOException {
+    current().sync();
+  }
+
+  /// Waits until the synced snapshot is loaded. [#publish] or [#publishAsValueFile] follows.
   ///
   /// @throws SnapshotDamagedException if it is not intact; then it has to be received again
   public <T> T finish(Loading<T> loading) throws IOException {
-    current().sync();
     try {
       return loading.await();
     } catch (SnapshotDamagedException e) {

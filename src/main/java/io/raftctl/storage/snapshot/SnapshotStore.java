@@ -111,6 +111,15 @@ public final class SnapshotStore {
     }
   }
 
+  /// The same, but a checkpoint is read without its values.
+  public static <T> Loaded<T> inspectWithoutValues(
+      Disk disk, String cluster, String name, Loader<T> loader) throws IOException {
+    SnapshotStore store = new SnapshotStore(disk, cluster);
+    Loaded<T> loaded = store.read(name, loader);
+    store.requireInPlace(name, loaded.snapshot);
+    return loaded;
+  }
+
   /// The existing snapshots, in the order of their last entries.
   public List<Snapshot> snapshots() {
     return snapshots;
@@ -328,16 +337,6 @@ public final class SnapshotStore {
     setAside(name(snapshot.last()));
   }
 
-  /// Renames all checkpoints, because a value that they need is lost for good. The next start
-  /// applies the whole log, or requests a snapshot from a peer.
-  public void setAsideCheckpoints() throws IOException {
-    for (Snapshot snapshot : snapshots) {
-      if (checkpoints.get(name(snapshot.last())) != null) {
-        setAside(snapshot);
-      }
-    }
-  }
-
   private void setAside(String name) throws IOException {
     disk.rename(name, SnapshotNames.damaged(name));
     disk.syncDirectory();
@@ -371,8 +370,8 @@ public final class SnapshotStore {
   }
 
   /// The same, but the snapshots from `first` on remain.
-  public void removeBefore(EntryId first) throws IOException {
-    remove(held -> held.last().index() < first.index());
+  public void removeBefore(long first) throws IOException {
+    remove(held -> held.last().index() < first);
   }
 
   private void remove(Predicate<Snapshot> isOld) throws IOException {

@@ -129,7 +129,7 @@ public final class ValueFiles implements AutoCloseable {
     }
   }
 
-  Disk disk() {
+  public Disk disk() {
     return disk;
   }
 
@@ -197,17 +197,13 @@ public final class ValueFiles implements AutoCloseable {
     return List.copyOf(pins);
   }
 
-  /// See [Disk#freeBytes].
-  public long freeBytes() {
-    return disk.freeBytes();
-  }
-
   /// Marks the files for [#removeUnused].
   ///
   /// @param needed the files with values of the state of this round, or of any checkpoint
   public void keepOnly(Set<Integer> needed, long round) {
     synchronized (changing) {
-      pins().forEach(Pin::refresh);
+      // Most readers end soon, and are not worth a walk over their state.
+      pins().stream().filter(pin -> pin.pinnedRound < round - 1).forEach(Pin::refresh);
       markUnused(needed, round);
     }
   }

@@ -144,6 +144,12 @@ record KeyHistory(
         : new KeyHistory(full, open, checkpoints, recentEvents + events, bytes, heapBytes, isLong);
   }
 
+  /// The length of the previous values that are outside the heap.
+  long largeBytes() {
+    long events = chunks().stream().mapToLong(chunk -> chunk.events().size()).sum();
+    return bytes - heapBytes - events * (EVENT_BYTES - EVENT_HEAP_BYTES);
+  }
+
   /// All chunks, the oldest first.
   List<Chunk> chunks() {
     List<Chunk> chunks = new ArrayList<>(full.values());

@@ -212,6 +212,11 @@ public final class KeySpace implements StateMachine.State {
     return KEY_HEAP_BYTES * pairs.size() + length.inHeap() + history.heapBytes();
   }
 
+  /// The length of the large values, with those in the history. It takes time for each 64 events.
+  public long largeBytes() {
+    return length.all() - length.inHeap() + history.largeBytes();
+  }
+
   /// The part of [#heapBytes] that the history takes.
   public long historyHeapBytes() {
     return history.heapBytes();
@@ -264,6 +269,19 @@ public final class KeySpace implements StateMachine.State {
 
   public @Nullable KeyValue get(Bytes key) {
     return pairs.get(key);
+  }
+
+  /// A key as this revision has written it, even if clients can no longer read that revision. Null
+  /// if it is not kept.
+  public @Nullable KeyValue writtenAt(Bytes key, long modRevision) {
+    KeyValue pair = get(key);
+    long at = Math.max(modRevision, history.first());
+    if ((pair == null || pair.modRevision() > modRevision)
+        && at < revision
+        && !history.lacksKeysAt(at)) {
+      pair = history.at(at, KeyRange.key(key), pairs).stream().findAny().orElse(null);
+    }
+    return pair != null && pair.modRevision() == modRevision ? pair : null;
   }
 
   /// See [KeyTree#prefetch].
@@ -459,13 +477,18 @@ public final class KeySpace implements StateMachine.State {
       throw new StoreException(Code.FUTURE_REVISION);
     }
     if (dropsLastWrite) {
-      KeyHistory none = KeyHistory.startingAt(revision);
-      return new KeySpace(revision, at, pairs, leases, length, none, unrecorded, limits);
+      return withoutHistory();
     }
     // The events of revision `at` can still be watched, so the history begins one revision earlier.
     long first = history.skips(at) ? at : at - 1;
     KeyHistory left = first > history.first() ? history.since(first) : history;
     return new KeySpace(revision, at, pairs, leases, length, left, unrecorded, limits);
+  }
+
+  /// The same keys without any event or old value.
+  public KeySpace withoutHistory() {
+    KeyHistory none = KeyHistory.startingAt(revision);
+    return new KeySpace(revision, revision, pairs, leases, length, none, unrecorded, limits);
   }
 
   /// The key space after a write.

@@ -111,7 +111,10 @@ final class MessageCodec {
                   .setIncarnation(m.incarnation()));
       case Message.HeartbeatReply m ->
           wire.setHeartbeatReply(
-              HeartbeatReply.newBuilder().setRound(m.round()).setShortOfRoom(m.shortOfRoom()));
+              HeartbeatReply.newBuilder()
+                  .setRound(m.round())
+                  .setShortOfRoom(m.shortOfRoom())
+                  .setTakesDeletions(m.takesDeletions()));
       case Message.RequestPreVote m ->
           wire.setRequestPreVote(RequestPreVote.newBuilder().setLast(id(m.last())));
       case Message.PreVoteReply m ->
@@ -253,7 +256,8 @@ final class MessageCodec {
       case HEARTBEAT_REPLY -> {
         HeartbeatReply reply = wire.getHeartbeatReply();
         long round = number(reply.getRound(), "round");
-        yield new Message.HeartbeatReply(from, to, term, round, reply.getShortOfRoom());
+        yield new Message.HeartbeatReply(
+            from, to, term, round, reply.getShortOfRoom(), reply.getTakesDeletions());
       }
       case REQUEST_PRE_VOTE ->
           new Message.RequestPreVote(from, to, term, id(wire.getRequestPreVote().getLast()));

@@ -170,6 +170,7 @@ final class NodeStorageTest {
       storage.recover(machine, TestValues.of(storage.snapshots()));
       storage.snapshots().receiver().receive(3, snapshot, 0, ByteBuffer.wrap(intact));
       IncomingReader reader = storage.snapshots().receiver().newReader();
+      storage.snapshots().receiver().sync();
       var _ =
           storage.snapshots().receiver().finish(() -> reader.load(AppliedState.loader(machine)));
       storage.snapshots().receiver().publish();

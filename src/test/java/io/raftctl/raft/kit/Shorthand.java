@@ -190,6 +190,6 @@ public final class Shorthand {
   }
 
   public static Message.HeartbeatReply beat(int from, int to, long term, long round) {
-    return new Message.HeartbeatReply(id(from), id(to), term, round, false);
+    return new Message.HeartbeatReply(id(from), id(to), term, round, false, false);
   }
 }

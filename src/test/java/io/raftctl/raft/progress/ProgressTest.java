@@ -91,7 +91,7 @@ class ProgressTest {
       tick(200);
       assertThat(progress.maySend(WINDOW)).isTrue();
       progress.sent(11, 10);
-      progress.roundAnswered(7, false);
+      progress.roundAnswered(7, false, false);
       assertThat(progress.maySend(WINDOW)).isTrue();
       progress.sent(11, 10);
       tick(HEARTBEAT_TICKS);
@@ -213,14 +213,14 @@ class ProgressTest {
   private void answerHeartbeats(int ticks) {
     for (int tick = 0; tick < ticks; tick++) {
       tick(1);
-      progress.roundAnswered(progress.round() + 1, false);
+      progress.roundAnswered(progress.round() + 1, false, false);
     }
   }
 
   @Test
   void lateAnswerToARoundDoesNotUndoALaterOne() {
-    progress.roundAnswered(5, false);
-    progress.roundAnswered(3, false);
+    progress.roundAnswered(5, false, false);
+    progress.roundAnswered(3, false, false);
     assertThat(progress.round()).isEqualTo(5);
   }
 

@@ -46,7 +46,7 @@ class KnownMembersTest {
   }
 
   private void awaitAnswer() {
-    Message reply = new Message.HeartbeatReply(FOUR, ONE, 1, 1, false);
+    Message reply = new Message.HeartbeatReply(FOUR, ONE, 1, 1, false, false);
     Await.until(
         "the leader is answered",
         () -> {

@@ -54,6 +54,7 @@ final class SnapshotStoreTest {
 
   private static byte[] finish(SnapshotStore store) throws IOException {
     SnapshotReceiver receiver = store.receiver();
+    receiver.sync();
     byte[] state = receiver.finish(() -> receiver.newReader().load(SnapshotStoreTest::load));
     receiver.publish();
     return state;

@@ -78,7 +78,7 @@ class MessageCodecTest {
             ONE, TWO, 3, 1L << 53, List.of(ONE, TWO), Map.of(TWO, "node-2.example:8080")),
         new Message.AppendRejected(ONE, TWO, 3, new EntryId(2, 9), new EntryId(1, 4)),
         new Message.Heartbeat(ONE, TWO, 3, 5, 7),
-        new Message.HeartbeatReply(ONE, TWO, 3, 5, true),
+        new Message.HeartbeatReply(ONE, TWO, 3, 5, true, false),
         new Message.RequestPreVote(ONE, TWO, 3, new EntryId(2, 9)),
         new Message.PreVoteReply(ONE, TWO, 3, 2, true),
         new Message.PreVoteReply(ONE, TWO, 3, 3, false),

@@ -47,6 +47,20 @@ public record NodeConfig(
           false,
           true);
 
+  /// These settings with files that are small, but have the proportions of production. The rules
+  /// for free space depend on them.
+  NodeConfig toScale() {
+    int segment = 2 << 10;
+    ValueOptions scaled =
+        new ValueOptions(values.smallBytesMax(), 2 * segment, segment, values.oldStateBytesMax());
+    return new NodeConfig(
+        electionTicks, features, segment, 4L * segment, limits, sessions, scaled, false, true);
+  }
+
+  public boolean isToScale() {
+    return equals(toScale());
+  }
+
   /// The least election timeout.
   public long electionMicros() {
     return electionTicks * TICK_MICROS;

@@ -22,6 +22,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
   private static final int PRODUCTION_TICKS = 300;
   private static final int FIGURE_8_ONE_IN = 8;
   private static final int FAR_ONE_IN = 8;
+  private static final int TO_SCALE_ONE_IN = 4;
   private static final int FAR_TICKS = 30;
 
   /// Half of a round trip of 50 to 400 ms.
@@ -50,10 +51,19 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
               options.nodes() > 0 ? options.nodes() : drawn,
               spares,
               links(),
-              disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS)),
-              core(),
+              disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS) && !isToScale(pace)),
+              isToScale(pace) ? core().toScale() : core(),
               possibleFaults);
       return new RandomWorlds(world, isProduction() ? pace.ofProduction() : pace);
+    }
+
+    /// Such a world ends with full disks and lost values. With many sessions, that would take long.
+    private boolean isToScale(LoadConfig pace) {
+      return !faults.isNamed()
+          && !isProduction()
+          && distanceMicros() == 0
+          && pace.clients() <= 3
+          && RandomSources.of(seed, "scale").nextInt(TO_SCALE_ONE_IN) == 0;
     }
 
     private boolean isProduction() {

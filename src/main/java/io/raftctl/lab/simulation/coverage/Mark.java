@@ -70,6 +70,10 @@ public enum Mark {
   /// A node frees its memory before it loads a snapshot.
   STATE_DISCARDED,
   DEFRAGMENTED,
+  /// A node requests a snapshot, because it cannot continue from its own state.
+  STATE_ABANDONED,
+  /// Deletions free disks that the data have filled.
+  FULL_DISK_FREED,
   /// A majority has an entry of an earlier term, and the leader is cut off before it commits it.
   FIGURE_8,
   MEMBERS_CHANGED,

@@ -100,14 +100,6 @@ final class DiskRot {
     return true;
   }
 
-  /// The node has given up its checkpoints, because of a value that no peer has any more.
-  void checkpointsAbandoned() {
-    EntryId base = base();
-    if (base.index() > 0) {
-      world.safety().disk(id).lostSnapshotUpTo(base);
-    }
-  }
-
   private void changeByte(String name) {
     world.note(id, name + " of " + id + " rots");
     byte[] bytes = disk.contents(name);

@@ -78,7 +78,10 @@ final class ObservedMachine implements StoreMachine {
     Reply reply = machine.apply(index, command);
     String text = new String(command, StandardCharsets.UTF_8);
     ran = index;
-    observed = new Safety.Applied(text, reply, visible(index));
+    observed =
+        reply.equals(KeyValueStore.DROPPED)
+            ? null
+            : new Safety.Applied(text, reply, visible(index));
     return reply;
   }
 
@@ -143,6 +146,11 @@ final class ObservedMachine implements StoreMachine {
   }
 
   @Override
+  public boolean dropUnreadableReply() {
+    return machine.dropUnreadableReply();
+  }
+
+  @Override
   public void keepValuesIn(Values values) {
     machine.keepValuesIn(values);
   }
@@ -165,7 +173,7 @@ final class ObservedMachine implements StoreMachine {
 
   @Override
   public boolean frees(byte[] command) {
-    return world.keepsHistory() && machine.frees(command);
+    return !world.config().core().appliesAsync() && machine.frees(command);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.raftctl.api.status.NodeReport;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.node.Cancellation;
+import io.raftctl.node.values.LostValue;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
@@ -18,6 +19,7 @@ import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.peers.PeerAdmission;
 import io.raftctl.service.store.LeaderLink;
+import io.raftctl.service.store.ValueSearch;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
@@ -64,8 +66,10 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
   }
 
   @Override
-  public CompletableFuture<Result.Range> readStale(Forwarding to, Request.Range range) {
-    return send(to, (at, caller) -> at.store().readStale(caller, range, Result.Range.class));
+  public CompletableFuture<ValueSearch.Found> findValues(Forwarding to, List<LostValue> wanted) {
+    return send(
+        to,
+        (at, caller) -> CompletableFuture.completedFuture(at.store().findValues(caller, wanted)));
   }
 
   @Override

@@ -28,7 +28,6 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.peers.PeerSettings;
-import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.storage.DataDirectory;
@@ -357,9 +356,7 @@ public final class SimulatedNode {
 
   /// A disk error has ended the process, which restarts after a while.
   void failed(StorageException cause) {
-    if (mayHaveCorruptValues && cause.getCause() instanceof UnreadableValueException) {
-      new DiskRot(id, world, disk, random).checkpointsAbandoned();
-    } else if (!DiskTrouble.explains(cause)) {
+    if (!DiskTrouble.explains(cause)) {
       throw new Violation(
           "storage: node " + id + " refuses its own disk: " + cause.getMessage(), cause);
     }
@@ -382,6 +379,9 @@ public final class SimulatedNode {
       boolean spare = run != null && run.hasSpareSnapshot();
       EntryId checkpoint = run == null ? EntryId.NONE : run.newestSnapshot();
       end(disk::crash);
+      if (world.isSettling()) {
+        return;
+      }
       DiskRot rot = new DiskRot(id, world, disk, random);
       forgot |= rot.hardState(ran);
       rot.entries();
@@ -485,6 +485,10 @@ public final class SimulatedNode {
     new RecoveredCluster(logOptions(Runnable::run)).check(disk, world.safety().disk(id), empty);
   }
 
+  public void expectCorruptValues() {
+    mayHaveCorruptValues = true;
+  }
+
   boolean mayHaveCorruptValues() {
     return mayHaveCorruptValues;
   }
@@ -508,6 +512,11 @@ public final class SimulatedNode {
       world.note(id, id + " takes part in votes again");
       forgot = false;
       world.coverage().reach(Mark.VOTE_LOST_AND_REGAINED);
+    }
+    if (raft.damage().front() && !world.safety().disk(id).lacksSnapshot()) {
+      world.note(id, id + " has abandoned its state");
+      world.coverage().reach(Mark.STATE_ABANDONED);
+      world.safety().disk(id).lostSnapshotUpTo(raft.idAt(raft.firstIndex() - 1));
     }
     if (world.safety().disk(id).lacksSnapshot() && !raft.damage().front()) {
       world.note(id, id + " has replaced its lost snapshot");

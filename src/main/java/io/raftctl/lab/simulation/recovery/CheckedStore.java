@@ -1,0 +1,234 @@
+package io.raftctl.lab.simulation.recovery;
+
+import io.raftctl.api.EtcdError;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.world.NodeRun;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedServices;
+import io.raftctl.lab.simulation.world.World;
+import io.raftctl.node.Node;
+import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
+import io.raftctl.service.RequestException;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// A client that lets time pass until each of its requests is done, and knows the values that it
+/// has written.
+final class CheckedStore {
+  static final int VALUE_BYTES = 500;
+
+  /// The longest time for any request, and for the members to agree.
+  private static final long BOUND_MICROS = 120_000_000;
+
+  private static final long PAUSE_MICROS = 50_000;
+  private static final Caller CLIENT =
+      SimulatedServices.caller(ClientApi.ETCD, Duration.ofSeconds(5));
+
+  private final World world;
+  private final RandomGenerator random;
+  private final List<SimulatedNode> members;
+  private final NavigableMap<Bytes, Bytes> written = new TreeMap<>();
+  private long revision;
+  private int values;
+
+  /// A member that stays down. All others restart after a crash.
+  private @Nullable SimulatedNode absent;
+
+  CheckedStore(World world, RandomGenerator random) {
+    this.world = world;
+    this.random = random;
+    this.members =
+        world.safety().members().members().stream()
+            .map(world::node)
+            .filter(node -> !node.directory().isExcluded())
+            .toList();
+    world.useStore();
+  }
+
+  List<SimulatedNode> members() {
+    return members;
+  }
+
+  SimulatedNode anyMember() {
+    return members.get(random.nextInt(members.size()));
+  }
+
+  /// Whether the other members have a quorum without this one.
+  boolean canSpare(SimulatedNode spared) {
+    return world
+        .safety()
+        .members()
+        .hasQuorum(id -> !id.equals(spared.id()) && members.contains(world.node(id)));
+  }
+
+  /// Crashes a member, which stays down until [#requireAgreement].
+  void takeDown(SimulatedNode member) {
+    absent = member;
+    member.crash();
+  }
+
+  SimulatedNode leader() {
+    await("no member leads", () -> members.stream().anyMatch(SimulatedNode::leads));
+    return members.stream().filter(SimulatedNode::leads).findFirst().orElseThrow();
+  }
+
+  static Bytes key(int number) {
+    return Bytes.of("x" + number);
+  }
+
+  private Bytes newValue() {
+    String number = ++values + ";";
+    return Bytes.of(number.repeat(VALUE_BYTES).substring(0, VALUE_BYTES));
+  }
+
+  /// Writes a new value, and returns it.
+  Bytes put(int number) {
+    Bytes value = newValue();
+    var _ = execute(Request.Put.of(key(number), value), null);
+    written.put(key(number), value);
+    return value;
+  }
+
+  /// @return false if the disks are full. The key may exist anyway, because of an earlier attempt
+  boolean putUnlessFull(int number) {
+    Bytes value = newValue();
+    written.put(key(number), value);
+    return execute(Request.Put.of(key(number), value), EtcdError.NO_SPACE);
+  }
+
+  /// Writes a new value with a command that no node can apply without the old one.
+  void compareAndPut(int number) {
+    Request.Put put = Request.Put.of(key(number), newValue());
+    var exists =
+        new Request.Compare(
+            KeyRange.key(put.key()),
+            Request.Target.VALUE,
+            Request.Relation.GREATER,
+            0,
+            Bytes.of("0"));
+    var _ = execute(new Request.Txn(List.of(exists), List.of(put), List.of()), null);
+    written.put(put.key(), put.value());
+  }
+
+  void delete(KeyRange keys, boolean returnsValues) {
+    var _ = execute(new Request.DeleteRange(keys, returnsValues), null);
+    written.keySet().removeIf(keys::contains);
+  }
+
+  void compact() {
+    var _ = execute(new Request.Compact(revision), EtcdError.COMPACTED);
+  }
+
+  /// Retries a request until it is done, or gets the expected refusal.
+  private boolean execute(Request request, @Nullable EtcdError expected) {
+    long deadline = world.nowMicros() + BOUND_MICROS;
+    while (true) {
+      CompletableFuture<Result> result =
+          call(
+              leader(),
+              (services, caller) -> services.store().execute(caller, request, Result.class));
+      if (result.state() == Future.State.SUCCESS) {
+        revision = result.resultNow().revision();
+        return true;
+      }
+      RequestException problem = SimulatedServices.problem(result.exceptionNow());
+      if (expected != null && problem.problem().etcdError() == expected) {
+        return false;
+      }
+      pause(deadline, "a write fails with '" + problem.message() + "'");
+    }
+  }
+
+  /// The completed result of one attempt.
+  <A> CompletableFuture<A> call(
+      SimulatedNode node, BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request) {
+    NodeRun run = Objects.requireNonNull(node.run());
+    CompletableFuture<A> result = new CompletableFuture<>();
+    run.services()
+        .answer(VALUE_BYTES, CLIENT, request, result::complete, result::completeExceptionally);
+    long deadline = world.nowMicros() + BOUND_MICROS;
+    while (!result.isDone() && node.isCurrent(run) && world.runNext(deadline)) {
+      // Each call runs one event.
+    }
+    result.completeExceptionally(new RequestException(EtcdError.CONNECTION_LOST));
+    return result;
+  }
+
+  /// Defragments all members.
+  void defragment() {
+    requireAgreement();
+    for (SimulatedNode member : members) {
+      var done = call(member, (services, caller) -> services.store().defragment(caller));
+      Violation.unless(
+          !done.isCompletedExceptionally(), "liveness: node %s cannot defragment", member.id());
+    }
+  }
+
+  /// Requires that each member returns all values, has free space, and knows no corruption.
+  void requireAgreement() {
+    absent = null;
+    for (SimulatedNode member : members) {
+      await("node " + member.id() + " has not recovered", () -> hasRecovered(member));
+    }
+  }
+
+  private boolean hasRecovered(SimulatedNode member) {
+    NodeRun run = member.run();
+    if (run == null) {
+      return false;
+    }
+    Request all = Request.Range.of(KeyRange.prefix(Bytes.of("x")));
+    CompletableFuture<Result.Range> read =
+        call(
+            member,
+            (services, caller) ->
+                services
+                    .store()
+                    .execute(caller, all, Result.Range.class)
+                    .thenApply(range -> (Result.Range) range.loaded()));
+    if (read.isCompletedExceptionally()) {
+      return false;
+    }
+    Map<Bytes, Bytes> found = new TreeMap<>();
+    read.resultNow().pairs().forEach(pair -> found.put(pair.key(), pair.value()));
+    Violation.unless(
+        found.equals(written),
+        "durability: node %s returns other values than were written",
+        member.id());
+    Node node = run.services().commands().node();
+    return node.corruption().isEmpty() && !node.status().diskFull();
+  }
+
+  void await(String failure, BooleanSupplier condition) {
+    long deadline = world.nowMicros() + BOUND_MICROS;
+    while (!condition.getAsBoolean()) {
+      pause(deadline, failure);
+    }
+  }
+
+  private void pause(long deadline, String failure) {
+    Violation.unless(
+        world.nowMicros() < deadline,
+        "liveness: %s after %d s: %s",
+        failure,
+        BOUND_MICROS / 1_000_000,
+        members);
+    members.stream().filter(member -> !member.equals(absent)).forEach(SimulatedNode::start);
+    world.pass(PAUSE_MICROS);
+  }
+}

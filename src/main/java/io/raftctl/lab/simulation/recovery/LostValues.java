@@ -1,0 +1,106 @@
+package io.raftctl.lab.simulation.recovery;
+
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.World;
+import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/// Corrupts values that commands need, so that each source of a repair is the only one once.
+public final class LostValues {
+  /// So many values push earlier ones out of the log's current file.
+  private static final int KEYS = 12;
+
+  private final World world;
+  private final CheckedStore store;
+
+  public LostValues(World world, RandomGenerator random) {
+    this.world = world;
+    this.store = new CheckedStore(world, random);
+  }
+
+  public void check() {
+    loseValueThatIsInTheLog();
+    loseValueWithoutCopy();
+    if (store.canSpare(store.leader())) {
+      loseValuesOfLeader();
+    }
+    SimulatedNode member = store.anyMember();
+    if (store.canSpare(member)) {
+      loseValueThatPeersCompact(member);
+    }
+  }
+
+  /// Writes values that are only in the value files afterwards, except for the last ones.
+  private List<Bytes> putOldValues() {
+    List<Bytes> values = IntStream.range(0, KEYS).mapToObj(store::put).toList();
+    store.compact();
+    store.defragment();
+    return values;
+  }
+
+  private void loseValueThatIsInTheLog() {
+    store.defragment();
+    Bytes value = store.put(0);
+    for (SimulatedNode member : store.members()) {
+      store.await("a value is not written", () -> corrupt(member, value));
+    }
+    store.compareAndPut(0);
+    store.requireAgreement();
+  }
+
+  private void loseValueWithoutCopy() {
+    Bytes value = putOldValues().getFirst();
+    store.members().forEach(member -> corrupt(member, value));
+    store.delete(KeyRange.key(CheckedStore.key(0)), true);
+    var _ = store.put(1);
+    store.compact();
+    store.requireAgreement();
+  }
+
+  private void loseValuesOfLeader() {
+    List<Bytes> values = putOldValues();
+    SimulatedNode leader = store.leader();
+    long term = Objects.requireNonNull(leader.raft()).term();
+    values.forEach(value -> corrupt(leader, value));
+    store.compareAndPut(0);
+    store.await(
+        "node " + leader.id() + " has kept the leadership without its values",
+        () -> Objects.requireNonNull(leader.raft()).term() > term);
+    store.requireAgreement();
+  }
+
+  private void loseValueThatPeersCompact(SimulatedNode member) {
+    Bytes value = putOldValues().getFirst();
+    store.takeDown(member);
+    var _ = corrupt(member, value);
+    store.compareAndPut(0);
+    var _ = store.put(1);
+    store.compact();
+    store.requireAgreement();
+  }
+
+  /// @return whether a value file had the value
+  private boolean corrupt(SimulatedNode member, Bytes value) {
+    SimulatedDisk disk = member.storage();
+    boolean isFound = false;
+    for (String name : disk.contents().stream().filter(ValueFiles::isName).toList()) {
+      byte[] bytes = disk.contents(name);
+      int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(value.text());
+      if (at >= 0) {
+        world.note(member.id(), name + " of " + member.id() + " rots");
+        bytes[at + value.length() / 2] ^= 1;
+        disk.rot(name, bytes);
+        member.expectCorruptValues();
+        isFound = true;
+      }
+    }
+    return isFound;
+  }
+}

@@ -1,0 +1,120 @@
+package io.raftctl.node.snapshot;
+
+import io.raftctl.storage.Disk;
+import io.raftctl.storage.ReserveFile;
+import java.io.IOException;
+
+/// The free space of a node's disk, compared with the space that the node needs to free more: that
+/// of a snapshot, and of the values that it copies out of a file.
+///
+/// The node holds that much in a [ReserveFile]. It also keeps a margin free, in which a follower
+/// still accepts entries. So nodes with equal disks get the deletions that follow the last write. A
+/// node with little data has neither. Any thread may call.
+final class FreeSpace {
+  /// A disk is nearly full if it has no space for so many value files and two snapshots.
+  private static final int FREE_FILES_MIN = 6;
+
+  /// The space for copies is one value file, but at most this part of the data.
+  private static final int DATA_DIVISOR = 4;
+
+  private final Disk disk;
+  private final ReserveFile reserve;
+  private final long valueFileBytes;
+
+  private volatile Needs needs = Needs.NONE;
+
+  /// The free space and the reserve together, at the last [#measure].
+  private volatile long availableBytes = Long.MAX_VALUE;
+
+  /// The size of the reserve; negative if it is unknown. Guarded by this object.
+  private long heldBytes = -1;
+
+  private record Needs(long reserveBytes, long lowBytes, long nearlyFullBytes) {
+    static final Needs NONE = new Needs(0, 0, 0);
+  }
+
+  FreeSpace(Disk disk, long valueFileBytes) {
+    this.disk = disk;
+    this.reserve = new ReserveFile(disk);
+    this.valueFileBytes = valueFileBytes;
+  }
+
+  /// @param dataBytes the size of the files that deletions can free
+  /// @param snapshotBytes the size of the newest snapshot's file. The next one may be twice as
+  ///   large
+  void plan(long dataBytes, long snapshotBytes) {
+    long copyBytes = Math.min(valueFileBytes, dataBytes / DATA_DIVISOR);
+    long reserveBytes = copyBytes + snapshotBytes;
+    needs =
+        dataBytes < valueFileBytes / 2
+            ? Needs.NONE
+            : new Needs(
+                reserveBytes,
+                reserveBytes + 2 * copyBytes + snapshotBytes,
+                reserveBytes + FREE_FILES_MIN * valueFileBytes + 2 * snapshotBytes);
+  }
+
+  /// Whether the node has enough data for a reserve.
+  boolean isWatched() {
+    return needs.reserveBytes > 0;
+  }
+
+  /// Whether the node has to free space before its usual snapshots would.
+  boolean isNearlyFull() {
+    return availableBytes < needs.nearlyFullBytes;
+  }
+
+  /// Whether the margin is in use, so that the data must not grow.
+  boolean isLow() {
+    return availableBytes < needs.lowBytes;
+  }
+
+  /// It may wait for the disk, as do the methods below.
+  synchronized void measure() {
+    long freeBytes = disk.freeBytes();
+    availableBytes = freeBytes == Long.MAX_VALUE ? freeBytes : freeBytes + heldBytes();
+  }
+
+  /// The space that a cleaning may take. Unless writes have stopped, they get a part of it too.
+  long bytesForCopies(long snapshotBytes) {
+    long bytes = disk.freeBytes() - snapshotBytes;
+    return isLow() ? bytes - snapshotBytes / 2 : Math.max(bytes / 2, bytes - 4 * valueFileBytes);
+  }
+
+  /// Makes the reserve available until the next [#restoreReserve].
+  synchronized void releaseReserve() {
+    resize(0);
+  }
+
+  /// Creates the reserve if it fits, and changes its size if that is far from the needed one.
+  synchronized void restoreReserve() {
+    measure();
+    long wanted = needs.reserveBytes;
+    long held = heldBytes();
+    if ((wanted > held + held / 8 || wanted < held / 2) && wanted <= availableBytes) {
+      resize(wanted);
+    }
+  }
+
+  private void resize(long bytes) {
+    heldBytes = -1;
+    try {
+      if (bytes == 0) {
+        reserve.remove();
+      } else {
+        reserve.allocate(bytes);
+      }
+    } catch (IOException e) {
+      // The node works without a reserve, and tries again. A faulty disk fails other writes too.
+    }
+  }
+
+  private long heldBytes() {
+    try {
+      heldBytes = heldBytes < 0 ? reserve.bytes() : heldBytes;
+      return heldBytes;
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.raftctl.node.snapshot;
+
+import io.raftctl.node.values.Cleaning;
+import io.raftctl.node.values.ValueStore;
+import io.raftctl.store.keyspace.KeySpace;
+
+/// Decides when a node takes an additional snapshot to free space, and when its disk counts as
+/// full. Owned by the loop's thread.
+///
+/// | [FreeSpace] | snapshots | writes |
+/// |---|---|---|
+/// | ample | if most of the value files have been unused for a while | go on |
+/// | nearly full | after half a value file of entries | go on |
+/// | low | at once, and after each deletion that frees data | wait |
+/// | low after such a snapshot | the same | are refused |
+final class SpacePolicy {
+  /// 15 s with the default heartbeat interval of 75 ms, which has 5 ticks.
+  private static final int IDLE_TICKS = 1000;
+
+  /// The log's files are removed within this time after a snapshot.
+  private static final int SETTLE_TICKS = 100;
+
+  /// The usual snapshots leave value files of twice the size of the data, and about so many more.
+  private static final int SURPLUS_FILES_MAX = 6;
+
+  private final FreeSpace space;
+  private final ValueStore values;
+
+  private long ticksSinceJob;
+  private long ticksSinceEntry;
+
+  /// Whether entries were applied since the last snapshot that has freed space, or there was none.
+  private boolean hasChanged = true;
+
+  /// Whether a snapshot has begun since the space became low.
+  private boolean hasTried;
+
+  /// The ticks since then in which no snapshot was in progress.
+  private int futileTicks;
+
+  /// The size of the data at the last [#wantsSnapshot].
+  private long dataBytes;
+
+  SpacePolicy(FreeSpace space, ValueStore values) {
+    this.space = space;
+    this.values = values;
+  }
+
+  void tick(boolean isSaving) {
+    ticksSinceJob++;
+    ticksSinceEntry++;
+    if (!space.isLow()) {
+      hasTried = false;
+      futileTicks = 0;
+    } else if (hasTried && !isSaving && futileTicks < SETTLE_TICKS) {
+      futileTicks++;
+    }
+  }
+
+  void entriesApplied() {
+    hasChanged = true;
+    ticksSinceEntry = 0;
+  }
+
+  void jobBegins(boolean freesSpace) {
+    ticksSinceJob = 0;
+    hasChanged &= !freesSpace;
+    hasTried |= space.isLow();
+  }
+
+  /// Whether the space is low although the node has freed what it can.
+  boolean isDiskFull() {
+    return futileTicks >= SETTLE_TICKS && space.isLow();
+  }
+
+  /// Whether the space has just become low.
+  boolean isUrgent() {
+    return space.isLow() && !hasTried;
+  }
+
+  /// Whether peers have had time to get the entries that the log has kept for them.
+  boolean isLogOverdue() {
+    return ticksSinceJob == IDLE_TICKS;
+  }
+
+  /// Called from time to time, unless a snapshot is in progress.
+  boolean wantsSnapshot(KeySpace keys) {
+    boolean hasShrunk = keys.bytes() < dataBytes;
+    dataBytes = keys.bytes();
+    boolean isIdle = ticksSinceJob >= IDLE_TICKS;
+    return hasChanged && (space.isLow() ? hasShrunk || isIdle : isIdle && hasManyUnusedValues());
+  }
+
+  private boolean hasManyUnusedValues() {
+    long surplusFiles = ticksSinceEntry >= IDLE_TICKS ? 1 : SURPLUS_FILES_MAX;
+    return values.files().bytes() > 2 * dataBytes + surplusFiles * values.options().fileBytes();
+  }
+
+  Cleaning cleaning() {
+    if (space.isLow()) {
+      return Cleaning.THOROUGH;
+    }
+    return space.isNearlyFull() ? Cleaning.URGENT : Cleaning.SPARSE;
+  }
+}
