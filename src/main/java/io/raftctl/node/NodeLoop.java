@@ -83,7 +83,8 @@ public final class NodeLoop {
   ///
   /// @return true if the next turn has work to do even without input
   public boolean turn(List<Input> arrived) {
-    List<Input> reserved = room.reserveFor(arrived, raft.configurationBytesMax());
+    boolean isLimited = !raft.leads() && snapshots.saver().isReserveInUse();
+    List<Input> reserved = room.reserveFor(arrived, raft.configurationBytesMax(), isLimited);
     // This follows the reservation, which may wait for the disk.
     List<Input> wanted = pending.withoutCancelled(reserved);
     List<Input> inputs =

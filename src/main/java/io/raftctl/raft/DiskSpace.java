@@ -57,6 +57,13 @@ public record DiskSpace(boolean isShort, long bytes, long reserve) {
     return isShort && bytes - reserve >= 2 * OVERHEAD_BYTES;
   }
 
+  /// At most this space, and hardly more for commands than one deletion needs.
+  public DiskSpace forShortCommands() {
+    long limit = Math.min(bytes, RESERVE_ONLY_BYTES);
+    return new DiskSpace(
+        isShort, limit, limit - Math.clamp(bytes - reserve, 0, 3 * OVERHEAD_BYTES));
+  }
+
   /// The same space in the log, on a disk that is too full for more data.
   public DiskSpace onFullDisk() {
     return new DiskSpace(true, bytes, reserve);

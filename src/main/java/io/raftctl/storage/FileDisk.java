@@ -1,8 +1,8 @@
 package io.raftctl.storage;
 
+import io.raftctl.system.BlockingReads;
 import io.raftctl.system.BackgroundSync;
 import io.raftctl.system.LocalFiles;
-import io.raftctl.system.TimeSlices;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -433,7 +433,10 @@ public final class FileDisk implements Disk, AutoCloseable {
 
     @Override
     public int read(ByteBuffer target, long position) throws IOException {
-      TimeSlices.yieldIfDue();
+      return BlockingReads.run(() -> readHere(target, position));
+    }
+
+    private int readHere(ByteBuffer target, long position) throws IOException {
       try {
         int total = 0;
         int count = 0;

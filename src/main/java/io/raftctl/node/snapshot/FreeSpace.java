@@ -29,6 +29,8 @@ final class FreeSpace {
   /// The size of the reserve; negative if it is unknown. Guarded by this object.
   private long heldBytes = -1;
 
+  private volatile boolean isReserveInUse;
+
   private record Needs(long reserveBytes, long lowBytes, long nearlyFullBytes) {
     static final Needs NONE = new Needs(0, 0, 0);
   }
@@ -69,6 +71,10 @@ final class FreeSpace {
     return availableBytes < needs.lowBytes;
   }
 
+  boolean isReserveInUse() {
+    return isReserveInUse;
+  }
+
   /// It may wait for the disk, as do the methods below.
   synchronized void measure() {
     long freeBytes = disk.freeBytes();
@@ -83,17 +89,20 @@ final class FreeSpace {
 
   /// Makes the reserve available until the next [#restoreReserve].
   synchronized void releaseReserve() {
+    isReserveInUse = true;
     resize(0);
   }
 
-  /// Creates the reserve if it fits, and changes its size if that is far from the needed one.
+  /// Creates as much of the reserve as fits, and changes its size if that is far from the needed
+  /// one.
   synchronized void restoreReserve() {
     measure();
-    long wanted = needs.reserveBytes;
+    long wanted = Math.min(needs.reserveBytes, availableBytes);
     long held = heldBytes();
-    if ((wanted > held + held / 8 || wanted < held / 2) && wanted <= availableBytes) {
+    if (wanted > held + held / 8 || wanted < held / 2) {
       resize(wanted);
     }
+    isReserveInUse = false;
   }
 
   private void resize(long bytes) {

@@ -85,8 +85,15 @@ final class SnapshotJob {
     }
   }
 
+  /// If space is low, it begins with the removals that need none.
   private void writeValues() throws IOException {
-    values.dropUnused(state.state().machine(), plan.round, store.valueFiles());
+    space.measure();
+    if (space.isLow()) {
+      keepSnapshots(true);
+    }
+    if (space.isLow() || values.isDiskFull()) {
+      values.dropUnused(state.state().machine(), plan.round, store.valueFiles());
+    }
     long last = state.last().index();
     boolean replaces = plan.freesSpace || (plan.needsCheckpoint && allowsCheckpoint(state));
     if (newest() > last || (newest() == last && (!replaces || last == 0))) {
@@ -116,15 +123,19 @@ final class SnapshotJob {
     } else {
       var _ = store.save(state.last(), state.configuration(), state::write);
     }
-    store.removeAllBut(plan.freesSpace ? 1 : 2);
-    environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
-    if (plan.freesSpace) {
-      environment.inbox().accept(new Input.CompactLog());
-    }
+    keepSnapshots(plan.freesSpace);
     if (store.receiver().isOutdated()) {
       environment.moving().execute(this::removeOutdatedIncoming);
     }
     then(() -> removeValues(cleaned));
+  }
+
+  private void keepSnapshots(boolean onlyNewest) throws IOException {
+    store.removeAllBut(onlyNewest ? 1 : 2);
+    environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
+    if (onlyNewest) {
+      environment.inbox().accept(new Input.CompactLog());
+    }
   }
 
   private void removeValues(ValueStore.Cleaned cleaned) throws IOException {

@@ -223,6 +223,11 @@ public final class SnapshotSaver {
     return policy.isDiskFull();
   }
 
+  /// Whether a snapshot has the reserved space now, so that new entries must not take it.
+  public boolean isReserveInUse() {
+    return space.isReserveInUse();
+  }
+
   /// Whether a snapshot that lacks so much space would fit without the node's own state.
   boolean isStateInTheWay(long missingBytes) {
     return space.isLow() && missingBytes <= storedBytes() + bytes;
@@ -327,8 +332,6 @@ public final class SnapshotSaver {
     try {
       store.removeBefore(firstKept);
       values.dropUnused(KeySpace.EMPTY, round, store.valueFiles());
-      values.files().keepOnly(store.valueFiles(), round.number());
-      removeUnusedValues();
     } catch (IOException e) {
       report.accept("cannot remove old snapshots: " + e.getMessage());
     }
@@ -347,7 +350,7 @@ public final class SnapshotSaver {
           if (result.failure() instanceof IOException failure) {
             reportFailure(state.last(), failure);
           }
-          if (space.isWatched() && !result.canFreeMore()) {
+          if (space.isReserveInUse()) {
             space.restoreReserve();
           }
           space.measure();

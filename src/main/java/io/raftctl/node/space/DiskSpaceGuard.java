@@ -33,6 +33,7 @@ public final class DiskSpaceGuard {
   private Input.@Nullable SnapshotReceived heldBack;
 
   private boolean wasShort;
+  private boolean wasLimited;
   private int ticks;
   private int retries;
 
@@ -53,11 +54,15 @@ public final class DiskSpaceGuard {
   ///
   /// @param configurationBytes the most data of a configuration that the core may append without a
   ///   request among these inputs
+  /// @param isLimited whether the free space belongs to a snapshot, so that most commands have to
+  ///   wait
   /// @return the inputs for the core. While the disk is full, and once when it has space again, the
   ///   first one is [Input.RoomLeft]. A received snapshot is held back until there is room to start
   ///   the log anew
-  public List<Input> reserveFor(List<Input> arrived, int configurationBytes) {
-    retry(arrived);
+  public List<Input> reserveFor(List<Input> arrived, int configurationBytes, boolean isLimited) {
+    if (!isLimited) {
+      retry(arrived);
+    }
     WriteLimits demand = demand(arrived, configurationBytes);
     if (heldBack != null) {
       demand = demand.andNewLog();
@@ -66,15 +71,16 @@ public final class DiskSpaceGuard {
     if (valuesLackRoom.getAsBoolean()) {
       room = room.onFullDisk();
     }
-    if (!room.isShort() && !wasShort) {
+    if (!room.isShort() && !wasShort && !isLimited && !wasLimited) {
       return arrived;
     }
+    wasLimited = isLimited;
     if (room.isShort() && !wasShort) {
       wantSnapshot.run();
     }
     wasShort = room.isShort();
     List<Input> inputs = new ArrayList<>();
-    inputs.add(new Input.RoomLeft(room));
+    inputs.add(new Input.RoomLeft(isLimited ? room.forShortCommands() : room));
     boolean canStart = !demand.newLog() || store.canStartNewLog();
     if (canStart && heldBack != null) {
       inputs.add(heldBack);

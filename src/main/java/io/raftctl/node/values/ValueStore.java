@@ -220,15 +220,13 @@ public final class ValueStore implements Values, AutoCloseable {
     return new Round(files.beginRound(), lastKept);
   }
 
-  /// Frees space without needing any, if the disk is full: the values that a state lacks are never
-  /// written, and their files are removed. It waits for the disk.
+  /// Frees space without needing any: the values that a state lacks are never written, and their
+  /// files are removed. It waits for the disk.
   ///
   /// @param ofCheckpoints the files to which the checkpoints refer
   public void dropUnused(StateMachine.State state, Round round, Set<Integer> ofCheckpoints)
       throws IOException {
-    if (!isDiskFull) {
-      return;
-    }
+
     Set<Integer> needed = new TreeSet<>(ofCheckpoints);
     synchronized (batch) {
       Set<DiskValue> live = new LinkedHashSet<>();

@@ -42,9 +42,6 @@ final class SegmentChain {
   /// Held while files are removed, so that nothing is removed after this is closed.
   private final Object front = new Object();
 
-  /// Whether no more segments may be removed, because an attempt failed. Guarded by `front`.
-  private boolean frontStays;
-
   /// Guarded by `front`.
   private boolean closed;
 
@@ -128,9 +125,8 @@ final class SegmentChain {
   }
 
   /// Removes the segments before `number`, in the background. Some are kept as spares, at most as
-  /// many as the log has segments left. If a removal fails, the files stay until the next start and
-  /// do no harm. If the disk is too full to store the new start of the log, the next call tries
-  /// again.
+  /// many as the log has segments left. If the new start of the log cannot be stored, the next call
+  /// tries again. A file whose removal fails stays until the next start.
   ///
   /// @param closing runs an action while no thread reads
   void removeBefore(long number, Consumer<Runnable> closing) {
@@ -141,7 +137,7 @@ final class SegmentChain {
 
   private void removeNow(long number, Consumer<Runnable> closing) {
     synchronized (front) {
-      if (!frontStays && !closed && first().number() < number) {
+      if (!closed && first().number() < number) {
         moveStartTo(number, closing);
       }
     }
@@ -155,12 +151,8 @@ final class SegmentChain {
         spares.retire(oldest.name(), from(number).size());
       }
       disk.syncDirectory();
-    } catch (NoRoomException e) {
-      // The disk is full, and the file system copies on write. The next call tries again.
     } catch (IOException e) {
-      // This only wastes space until the next start. If the disk is faulty, the next write reports
-      // it.
-      frontStays = true;
+      // The next call tries again. If the disk is faulty, the next write reports it.
     }
   }
 

@@ -47,7 +47,7 @@ class DiskSpaceGuardTest {
   }
 
   private List<Input> reserve(List<Input> arrived) {
-    return room.reserveFor(arrived, 512);
+    return room.reserveFor(arrived, 512, false);
   }
 
   private List<Input> ticks(int count) {
@@ -99,7 +99,7 @@ class DiskSpaceGuardTest {
   @Test
   void spaceIsReservedForTheConfigurationThatTheCoreMayAppend() {
     fill(3);
-    assertThat(reportsShort(room.reserveFor(List.of(new Input.Tick()), SEGMENT))).isTrue();
+    assertThat(reportsShort(room.reserveFor(List.of(new Input.Tick()), SEGMENT, false))).isTrue();
   }
 
   @Test

@@ -22,7 +22,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
   private static final int PRODUCTION_TICKS = 300;
   private static final int FIGURE_8_ONE_IN = 8;
   private static final int FAR_ONE_IN = 8;
-  private static final int TO_SCALE_ONE_IN = 4;
+  private static final int TO_SCALE_ONE_IN = 3;
   private static final int FAR_TICKS = 30;
 
   /// Half of a round trip of 50 to 400 ms.
@@ -45,14 +45,15 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       LoadConfig pace = pace();
       int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP) ? 1 : 0, pick(0, 1, 2, 2));
       RotConfig rot = rot();
+      boolean isToScale = drawn <= 4 && isToScale(pace);
       EnumSet<FaultConfig> possibleFaults = possibleFaults(rot);
       WorldConfig world =
           new WorldConfig(
               options.nodes() > 0 ? options.nodes() : drawn,
-              spares,
+              isToScale ? 0 : spares,
               links(),
-              disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS) && !isToScale(pace)),
-              isToScale(pace) ? core().toScale() : core(),
+              disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS) && !isToScale),
+              isToScale ? core().toScale() : core(),
               possibleFaults);
       return new RandomWorlds(world, isProduction() ? pace.ofProduction() : pace);
     }

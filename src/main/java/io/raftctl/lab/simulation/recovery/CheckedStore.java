@@ -1,6 +1,8 @@
 package io.raftctl.lab.simulation.recovery;
 
+import java.util.function.Supplier;
 import io.raftctl.api.EtcdError;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.NodeRun;
 import io.raftctl.lab.simulation.world.SimulatedNode;
@@ -37,7 +39,7 @@ final class CheckedStore {
 
   private static final long PAUSE_MICROS = 50_000;
   private static final Caller CLIENT =
-      SimulatedServices.caller(ClientApi.ETCD, Duration.ofSeconds(5));
+      SimulatedServices.caller(ClientApi.HTTP, Duration.ofSeconds(5));
 
   private final World world;
   private final RandomGenerator random;
@@ -87,57 +89,60 @@ final class CheckedStore {
     return members.stream().filter(SimulatedNode::leads).findFirst().orElseThrow();
   }
 
+  NavigableMap<Bytes, Bytes> written() {
+    return written;
+  }
+
   static Bytes key(int number) {
     return Bytes.of("x" + number);
   }
 
-  private Bytes newValue() {
-    String number = ++values + ";";
-    return Bytes.of(number.repeat(VALUE_BYTES).substring(0, VALUE_BYTES));
+  /// Each attempt has a value of its own.
+  private Request.Put newPut(int number) {
+    Bytes value = Bytes.of((++values + ";").repeat(VALUE_BYTES).substring(0, VALUE_BYTES));
+    written.put(key(number), value);
+    return Request.Put.of(key(number), value);
   }
 
   /// Writes a new value, and returns it.
   Bytes put(int number) {
-    Bytes value = newValue();
-    var _ = execute(Request.Put.of(key(number), value), null);
-    written.put(key(number), value);
-    return value;
+    var _ = execute(() -> newPut(number), null);
+    return Objects.requireNonNull(written.get(key(number)));
   }
 
   /// @return false if the disks are full. The key may exist anyway, because of an earlier attempt
   boolean putUnlessFull(int number) {
-    Bytes value = newValue();
-    written.put(key(number), value);
-    return execute(Request.Put.of(key(number), value), EtcdError.NO_SPACE);
+    return execute(() -> newPut(number), EtcdError.NO_SPACE);
   }
 
   /// Writes a new value with a command that no node can apply without the old one.
   void compareAndPut(int number) {
-    Request.Put put = Request.Put.of(key(number), newValue());
+
     var exists =
         new Request.Compare(
-            KeyRange.key(put.key()),
+            KeyRange.key(key(number)),
             Request.Target.VALUE,
             Request.Relation.GREATER,
             0,
             Bytes.of("0"));
-    var _ = execute(new Request.Txn(List.of(exists), List.of(put), List.of()), null);
-    written.put(put.key(), put.value());
+    var _ =
+        execute(() -> new Request.Txn(List.of(exists), List.of(newPut(number)), List.of()), null);
   }
 
   void delete(KeyRange keys, boolean returnsValues) {
-    var _ = execute(new Request.DeleteRange(keys, returnsValues), null);
+    var _ = execute(() -> new Request.DeleteRange(keys, returnsValues), null);
     written.keySet().removeIf(keys::contains);
   }
 
   void compact() {
-    var _ = execute(new Request.Compact(revision), EtcdError.COMPACTED);
+    var _ = execute(() -> new Request.Compact(revision), EtcdError.COMPACTED);
   }
 
   /// Retries a request until it is done, or gets the expected refusal.
-  private boolean execute(Request request, @Nullable EtcdError expected) {
+  private boolean execute(Supplier<Request> attempts, @Nullable EtcdError expected) {
     long deadline = world.nowMicros() + BOUND_MICROS;
     while (true) {
+      Request request = attempts.get();
       CompletableFuture<Result> result =
           call(
               leader(),
@@ -222,13 +227,22 @@ final class CheckedStore {
   }
 
   private void pause(long deadline, String failure) {
-    Violation.unless(
-        world.nowMicros() < deadline,
-        "liveness: %s after %d s: %s",
-        failure,
-        BOUND_MICROS / 1_000_000,
-        members);
+    if (world.nowMicros() >= deadline) {
+      throw new Violation(
+          "liveness: %s after %d s: %s"
+              .formatted(
+                  failure,
+                  BOUND_MICROS / 1_000_000,
+                  members.stream().map(CheckedStore::describe).toList()));
+    }
     members.stream().filter(member -> !member.equals(absent)).forEach(SimulatedNode::start);
     world.pass(PAUSE_MICROS);
+  }
+
+  private static String describe(SimulatedNode member) {
+    SimulatedDisk disk = member.storage();
+    return member
+        + " with "
+        + disk.contents().stream().map(name -> name + ": " + disk.contents(name).length).toList();
   }
 }

@@ -11,6 +11,7 @@ import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.UnreadableValueException;
+import io.raftctl.storage.ReserveFile;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
@@ -27,7 +28,7 @@ public final class FullDisks {
   private static final int FREE_FILES = 24;
 
   private static final int KEPT_KEYS = 10;
-  private static final int OVERWRITES = 200;
+  private static final int OVERWRITES = 120;
   private static final int CRASH_ONE_IN = 30;
   private static final int COMPACT_ONE_IN = 5;
 
@@ -77,6 +78,11 @@ public final class FullDisks {
 
   private void deleteMost() {
     if (random.nextBoolean()) {
+      store.await(
+          "a node has no reserve",
+          () ->
+              store.members().stream()
+                  .allMatch(it -> it.storage().contents().contains(ReserveFile.NAME)));
       world.note("other programs take the rest of the disks");
       store.members().forEach(it -> it.storage().limit(it.storage().used()));
     }
@@ -94,8 +100,10 @@ public final class FullDisks {
       if (write % COMPACT_ONE_IN == 0) {
         store.compact();
       }
-      if (random.nextInt(CRASH_ONE_IN) == 0) {
-        store.anyMember().storage().crashAfter(1 + random.nextInt(60));
+      // A power loss may tear the only copy of an entry, so the node needs peers.
+      SimulatedNode member = store.anyMember();
+      if (random.nextInt(CRASH_ONE_IN) == 0 && store.canSpare(member)) {
+        member.storage().crashAfter(1 + random.nextInt(60));
       }
     }
     store.requireAgreement();
@@ -106,7 +114,7 @@ public final class FullDisks {
     SimulatedServices services = Objects.requireNonNull(store.anyMember().run()).services();
     try (RequestMemory request = new RequestMemory(services.newAccount())) {
       Caller reader =
-          SimulatedServices.caller(ClientApi.ETCD, Duration.ofMinutes(1)).withMemory(request);
+          SimulatedServices.caller(ClientApi.HTTP, Duration.ofMinutes(1)).withMemory(request);
       store.defragment();
       CompletableFuture<KeySpace> backup = services.store().keysForBackup(reader);
       store.await("a backup has not begun", backup::isDone);

@@ -1,5 +1,13 @@
 package io.raftctl.lab.simulation.recovery;
 
+import java.io.IOException;
+import io.raftctl.store.keyspace.KeySpace;
+import java.util.Map;
+import io.raftctl.node.snapshot.SalvagedState;
+import io.raftctl.storage.offline.Survivor;
+import java.util.TreeMap;
+import java.io.UncheckedIOException;
+import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
@@ -58,10 +66,29 @@ public final class LostValues {
   private void loseValueWithoutCopy() {
     Bytes value = putOldValues().getFirst();
     store.members().forEach(member -> corrupt(member, value));
+    checkSalvage(store.anyMember());
     store.delete(KeyRange.key(CheckedStore.key(0)), true);
     var _ = store.put(1);
     store.compact();
     store.requireAgreement();
+  }
+
+  /// A recovery from a member's disk must lose only the corrupt key.
+  private void checkSalvage(SimulatedNode member) {
+    try (Survivor survivor = Survivor.open(member.storage(), 0);
+        SalvagedState salvaged = new SalvagedState(survivor)) {
+      Map<Bytes, Bytes> found = new TreeMap<>();
+      KeySpace keys = (KeySpace) salvaged.state().state().machine();
+      keys.pairs(KeyRange.prefix(Bytes.of("x")))
+          .forEach(pair -> found.put(pair.key(), pair.value()));
+      Violation.unless(
+          found.equals(store.written().tailMap(CheckedStore.key(0), false)),
+          "recovery: the disk of node %s gives the keys %s",
+          member.id(),
+          found.keySet());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void loseValuesOfLeader() {
