@@ -3099,7 +3099,7 @@ function _picocli_raftctl_recover() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--dry-run' '--keep-revision' '--drop-tokens'"
+  local flag_opts="'-h' '--help' '--give-up-values' '--dry-run' '--keep-revision' '--drop-tokens'"
   local arg_opts="'-o' '--output' '--from' '--as' '--data-dir' '--cluster' '--give-up'"
   local FORMAT_option_args=("text" "json") # --output values
 

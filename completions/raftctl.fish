@@ -561,6 +561,7 @@ complete -c raftctl -n '__raftctl_runs recover' -l as -x -d 'The new node'\''s i
 complete -c raftctl -n '__raftctl_runs recover' -l data-dir -x -a '(__fish_complete_directories)' -d 'The new node'\''s empty data directory (default: raftctl-data/ID).'
 complete -c raftctl -n '__raftctl_runs recover' -l cluster -x -d 'The new cluster'\''s name (default: derived from the old one).'
 complete -c raftctl -n '__raftctl_runs recover' -l give-up -x -d 'Drop the corrupt entry N and all later ones. Use it only if no other copy exists.'
+complete -c raftctl -n '__raftctl_runs recover' -l give-up-values -d 'Drop the keys with corrupt values, and the history.'
 complete -c raftctl -n '__raftctl_runs recover' -l dry-run -d 'Show what would be recovered, and write nothing.'
 complete -c raftctl -n '__raftctl_runs recover' -l keep-revision -d 'Do not raise the restored revision; fencing tokens may repeat.'
 complete -c raftctl -n '__raftctl_runs recover' -l drop-tokens -d 'Revoke all restored access tokens.'

@@ -86,6 +86,7 @@ class FullDiskEndToEndTest {
     assertThat(shell.run("status").out()).contains("disk of 1: it is full");
     shell.run("snapshot", "save", "backup.snap").assertExit(0);
     shell.run("snapshot", "verify", "backup.snap").assertExit(0);
+    shell.assertOk("OK\n", "del", "big1");
 
     disk.makeRoom();
     shell.assertOk("OK\n", "put", "k", "w", "--timeout", "20s");

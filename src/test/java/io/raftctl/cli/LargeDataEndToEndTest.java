@@ -1,5 +1,7 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.Json;
+import com.grack.nanojson.JsonObject;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -140,15 +142,58 @@ class LargeDataEndToEndTest {
   }
 
   @Test
-  void repeatedLongRangeReportsTheCorruptValue() throws Exception {
+  void valueWithoutACopyIsReportedAndCanBeGivenUp() throws Exception {
+    Process only = start(1, "1=" + addresses.getFirst());
+    put(1_000); // More than one file of the log.
+    assertThat(http(1, "/v3/maintenance/defragment", "{}")).isNotEmpty();
+    Await.until(
+        "the log lacks the value", () -> !Files.exists(folder.resolve("data-1/log-00000001")));
+    corruptValue(1);
+    assertRepeatedLongRangeReportsIt();
+    assertThat(shell.run("status").out()).contains("1 value is corrupt");
+    assertThat(shell.run("log", "verify", "1").out()).contains("1 value is corrupt");
+    assertThat(http(1, "/readyz")).contains("1 value is corrupt");
+    shell.assertOk("OK\n", "put", "later", "v");
+    only.destroyForcibly().waitFor();
+    Files.move(folder.resolve("data-1"), folder.resolve("old"));
+
+    String recover = "recover --from old --as 1 --cluster new --data-dir new";
+    ProcessRun refused = withSmallHeap(recover);
+    refused.assertExit(6);
+    assertThat(refused.err()).contains("no intact value for k7;", "--give-up-values");
+    assertThat(withSmallHeap(recover + " --give-up-values").out())
+        .startsWith("lost key   k7\nhistory ");
+
+    String address = startNew();
+    shell.run("get", "k7", "--endpoints", address).assertExit(1);
+    assertThat(shell.run("get", "k8", "--endpoints", address).out()).isEqualTo(value(8) + "\n");
+    assertThat(shell.run("get", "later", "--endpoints", address).out()).isEqualTo("v\n");
+  }
+
+  @Test
+  void sizesDifferByWhatDefragFrees() throws Exception {
     start(1, "1=" + addresses.getFirst());
     put(20);
     assertThat(http(1, "/v3/maintenance/defragment", "{}")).isNotEmpty();
-    corruptValue(1);
+    shell.run("del", "--prefix", "k1").assertExit(0);
+    assertThat(unusedBytes()).as("while the history has the values").isZero();
+    shell.run("compact", "22").assertExit(0);
+    assertThat(unusedBytes()).isEqualTo(11L * value(1).length());
+    assertThat(http(1, "/v3/maintenance/defragment", "{}")).isNotEmpty();
+    assertThat(unusedBytes()).isZero();
+  }
+
+  private long unusedBytes() {
+    JsonObject status = Json.object(http(1, "/v3/maintenance/status", "{}"));
+    return Long.parseLong(status.getString("dbSize"))
+        - Long.parseLong(status.getString("dbSizeInUse"));
+  }
+
+  private void assertRepeatedLongRangeReportsIt() {
     RangeRequest all =
         RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("k"))
-            .setRangeEnd(ByteString.copyFromUtf8("l"))
+            .setKey(ByteString.copyFromUtf8("k69"))
+            .setRangeEnd(ByteString.copyFromUtf8("k71"))
             .build();
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget(addresses.getFirst()).usePlaintext().build();
@@ -194,6 +239,11 @@ class LargeDataEndToEndTest {
     assertThat(Files.size(folder.resolve("backup"))).isGreaterThan(80_000_000);
     assertThat(withSmallHeap("snapshot verify etcd.db").out()).contains(KEYS + " keys");
 
+    assertThat(shell.run("get", "k7", "--endpoints", startNew()).out()).isEqualTo(value(7) + "\n");
+  }
+
+  /// Starts the node of the directory `new`, and returns its address.
+  private String startNew() throws Exception {
     String address = FreePorts.address();
     shell.start(
         "new",
@@ -206,6 +256,6 @@ class LargeDataEndToEndTest {
                 "--data-dir=new",
                 "--ready-file=new.ready")
             .with("RAFTCTL_JAVA_OPTS", SMALL_HEAP));
-    assertThat(shell.run("get", "k7", "--endpoints", address).out()).isEqualTo(value(7) + "\n");
+    return address;
   }
 }

@@ -119,8 +119,9 @@ final class LoneNode {
 
   private void work(SnapshotWork work) {
     snapshots.carryOut(work);
-    background.forEach(Runnable::run);
-    background.clear();
+    while (!background.isEmpty()) {
+      background.removeFirst().run();
+    }
   }
 
   /// Takes a snapshot and sends it to a node with the same log, as a leader would.

@@ -67,6 +67,7 @@ final class ValueNode {
 
   private final Deque<Runnable> background = new ArrayDeque<>();
   private final List<Message> sent = new ArrayList<>();
+  private boolean isWoken;
 
   /// Starts from the disk.
   ValueNode(SimulatedDisk disk, ValueOptions options) {
@@ -78,7 +79,7 @@ final class ValueNode {
             store.values(),
             options,
             new ValueStore.Environment(
-                background::add, background::add, () -> {}, () -> {}, lines::add));
+                background::add, background::add, () -> isWoken = true, () -> {}, lines::add));
     SessionMachine machine = new SessionMachine(keys, new SessionTable(SessionLimits.DEFAULT));
     NodeStorage storage = new NodeStorage(log, store, Long.MAX_VALUE);
     applier = new InlineApplier(machine, new PendingRequests(), storage.recover(machine, values));
@@ -169,9 +170,12 @@ final class ValueNode {
   }
 
   private void endTurn() {
-    snapshots.received().restoreLoaded(applier);
-    snapshots.saver().applied(0, () -> false, applier::state);
-    work();
+    do {
+      isWoken = false;
+      snapshots.received().restoreLoaded(applier);
+      snapshots.saver().applied(0, () -> false, applier::state);
+      work();
+    } while (isWoken);
   }
 
   /// Ends a turn that has applied so many bytes of entries.
@@ -196,9 +200,7 @@ final class ValueNode {
   CompletableFuture<Void> defragment() {
     CompletableFuture<Void> done = snapshots.saver().defragment();
     work();
-    for (int turn = 0; turn < 100 && !done.isDone(); turn++) {
-      endTurn();
-    }
+    endTurn();
     return done;
   }
 
