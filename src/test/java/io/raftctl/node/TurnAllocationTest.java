@@ -102,7 +102,9 @@ class TurnAllocationTest {
   void snapshotIsNotWrittenInATurn() {
     node.snapshots.saver().want();
     node.turn(); // Java creates the classes of lambdas when they are first used.
-    node.background.removeFirst().run();
+    while (!node.background.isEmpty()) {
+      node.background.removeFirst().run();
+    }
     assertThat(node.next).anyMatch(Input.SnapshotsHeld.class::isInstance);
 
     node.snapshots.saver().want();

@@ -165,8 +165,13 @@ public final class SnapshotSaver {
   private void planSpace() {
     bytesMax = Math.max(bytesMax, bytes);
     if (keys != null) {
-      space.plan(Math.max(bytesMax, storedBytes()), fileBytes);
+      space.plan(Math.max(bytesMax, storedBytes()), checkpointBytes());
     }
+  }
+
+  /// The size of the newest snapshot without large values, which a restored one still contains.
+  private long checkpointBytes() {
+    return fileBytes == wholeBytes ? Math.max(0, fileBytes - values.files().bytes()) : fileBytes;
   }
 
   private long storedBytes() {

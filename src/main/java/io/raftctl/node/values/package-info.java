@@ -4,7 +4,7 @@
 /// a put is applied -> DiskValue, in the heap -> ValueStore appends it to a value file
 /// a snapshot is due -> ValueCleaner empties sparse files -> a checkpoint refers to the values
 /// a snapshot is read -> ValueLoader: references, or values that it writes to files
-/// a read fails -> CorruptValues -> the service layer fetches the value from a peer
+/// a read fails -> CorruptValues -> the service layer finds a copy, in a log or at a peer
 /// ```
 ///
 /// Read [io.raftctl.node.values.ValueStore] first. [io.raftctl.storage.values.ValueFiles] explains

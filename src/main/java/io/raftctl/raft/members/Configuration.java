@@ -181,6 +181,14 @@ public record Configuration(
 
   /// The same configuration, in which the cluster may write formats of this version.
   public Configuration withFormats(int version) {
+    return with(version, identity);
+  }
+
+  public Configuration withIdentity(ClusterIdentity permanent) {
+    return with(formats, permanent);
+  }
+
+  private Configuration with(int version, ClusterIdentity permanent) {
     return new Configuration(
         voters,
         outgoing,
@@ -190,20 +198,6 @@ public record Configuration(
         addresses,
         incarnations,
         version,
-        identity,
-        rejoins);
-  }
-
-  public Configuration withIdentity(ClusterIdentity permanent) {
-    return new Configuration(
-        voters,
-        outgoing,
-        learners,
-        removed,
-        joining,
-        addresses,
-        incarnations,
-        formats,
         permanent,
         rejoins);
   }

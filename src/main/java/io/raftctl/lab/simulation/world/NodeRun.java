@@ -80,11 +80,9 @@ public final class NodeRun implements AutoCloseable {
   private final NodeInvariants invariants;
   private final TurnCoverage turnCoverage;
   private final TurnWork work;
+  private final StorageChecks storageChecks;
 
   private final SimulatedConnections connections;
-
-  /// The snapshots that were compared with those of the other nodes.
-  private List<Snapshot> held = List.of();
 
   private final RoundTrips roundTrips = new RoundTrips();
   private final TurnChecks checks = new TurnChecks();
@@ -116,6 +114,7 @@ public final class NodeRun implements AutoCloseable {
     this.id = node.id();
     this.world = node.world();
     this.random = node.random();
+    storageChecks = new StorageChecks(node);
     connections = new SimulatedConnections(node, this);
     served = new ObservedNode(node, this);
 
@@ -197,7 +196,8 @@ public final class NodeRun implements AutoCloseable {
     return disturbances;
   }
 
-  void countDisturbance() {
+  void snapshotInstalled() {
+    storageChecks.installed();
     disturbances++;
   }
 
@@ -400,10 +400,7 @@ public final class NodeRun implements AutoCloseable {
       if (raft.commitIndex() > commit) {
         world.trace().show(id.value(), NodeRun.this::progress);
       }
-      if (!storage.held().equals(held)) {
-        held = storage.held();
-        held.forEach(snapshot -> world.safety().holds(id, node.identified(snapshot)));
-      }
+      storageChecks.turned(loop, storage.held());
       node.turned(loop);
       if (raft.term() != term || raft.role() != role) {
         world.note(id, id + " is " + raft.role() + " of term " + raft.term());

@@ -13,13 +13,11 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
-import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
@@ -34,10 +32,7 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
-import io.raftctl.storage.snapshot.SnapshotNames;
-import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -54,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /// A machine of the simulated world. Its disk persists; the production node on it starts and
 /// crashes.
 public final class SimulatedNode {
-  private static final String CLUSTER = "simulated";
+  static final String CLUSTER = "simulated";
   private static final Caller CLIENT =
       SimulatedServices.caller(ClientApi.RAFTCTL, Duration.ofMillis(1500));
 
@@ -96,17 +91,6 @@ public final class SimulatedNode {
 
   /// Whether a value file has rotted on this disk.
   private boolean mayHaveCorruptValues;
-
-  /// Whether the disk was full at the node's last turn.
-  private boolean wasDiskFull;
-
-  /// The number of entries that were repaired since the last start.
-  private long repairsSeen;
-
-  /// The same for values, and the size of the value files at the last turn.
-  private long valueRepairsSeen;
-
-  private long valueBytes;
 
   private @Nullable NodeRun run;
 
@@ -156,22 +140,6 @@ public final class SimulatedNode {
 
   SnapshotStore openSnapshots() {
     return SnapshotStore.open(disk, CLUSTER);
-  }
-
-  /// A snapshot of this node with its length and checksum, so that it can be compared with those of
-  /// other nodes. It stays unidentified if it is corrupt or gone.
-  Snapshot identified(Snapshot snapshot) {
-    try {
-      for (String name : snapshot.isIdentified() ? List.<String>of() : SnapshotNames.names(disk)) {
-        if (SnapshotNames.index(name) == snapshot.last().index()) {
-          world.coverage().reach(Mark.CHECKPOINT_WRITTEN);
-          return SnapshotStore.inspect(disk, CLUSTER, name, SnapshotReader::verify).value();
-        }
-      }
-    } catch (IOException e) {
-      Violation.unless(mayHaveCorruptValues, "snapshot: node %s cannot read it: %s", id, e);
-    }
-    return snapshot;
   }
 
   public long incarnation() {
@@ -224,11 +192,7 @@ public final class SimulatedNode {
 
   /// The node has installed a leader's snapshot.
   void installed() {
-    Objects.requireNonNull(run).countDisturbance();
-    world.coverage().reach(Mark.SNAPSHOT_INSTALLED);
-    if (wasDiskFull) {
-      world.coverage().reach(Mark.SNAPSHOT_INSTALLED_ON_FULL_DISK);
-    }
+    Objects.requireNonNull(run).snapshotInstalled();
   }
 
   /// The state of the node in one line.
@@ -400,10 +364,7 @@ public final class SimulatedNode {
   private void end(Runnable diskEffect) {
     NodeRun ended = run;
     run = null;
-    wasDiskFull = false;
-    repairsSeen = 0;
-    valueRepairsSeen = 0;
-    valueBytes = 0;
+
     pausedUntilMicros = 0;
     clock.resume();
     trouble.nodeEnded();
@@ -513,40 +474,9 @@ public final class SimulatedNode {
       forgot = false;
       world.coverage().reach(Mark.VOTE_LOST_AND_REGAINED);
     }
-    if (raft.damage().front() && !world.safety().disk(id).lacksSnapshot()) {
-      world.note(id, id + " has abandoned its state");
-      world.coverage().reach(Mark.STATE_ABANDONED);
-      world.safety().disk(id).lostSnapshotUpTo(raft.idAt(raft.firstIndex() - 1));
-    }
-    if (world.safety().disk(id).lacksSnapshot() && !raft.damage().front()) {
-      world.note(id, id + " has replaced its lost snapshot");
-      world.safety().disk(id).regainsSnapshot();
-      world.coverage().reach(Mark.SNAPSHOT_REPLACED);
-    }
-    world.coverage().reach(Mark.ENTRY_REPAIRED, raft.repaired() - repairsSeen);
-    repairsSeen = raft.repaired();
+
     trouble.turned(raft);
     directory.turned();
-    countWork(loop.snapshots().values());
-    if (wasDiskFull != loop.isDiskFull()) {
-      world.note(id, id + (wasDiskFull ? " has disk space again" : " is short of disk space"));
-      world.coverage().reach(Mark.DISK_FULL_AND_HEALED, wasDiskFull ? 1 : 0);
-      wasDiskFull = loop.isDiskFull();
-    }
-  }
-
-  private void countWork(ValueStore values) {
-    if (values.isUsed()) {
-      world.coverage().reach(Mark.VALUE_REPAIRED, values.corrupt().repaired() - valueRepairsSeen);
-      valueRepairsSeen = values.corrupt().repaired();
-      long before = valueBytes;
-      valueBytes = values.files().bytes();
-      world.coverage().reach(Mark.VALUE_FILE_REMOVED, valueBytes < before ? 1 : 0);
-      Violation.unless(
-          mayHaveCorruptValues || values.corrupt().count() == 0,
-          "durability: node %s has lost a value, although its disk is intact",
-          id);
-    }
   }
 
   /// Whether this node knows its term, and would still know it after a crash.

@@ -1,0 +1,111 @@
+package io.raftctl.lab.simulation.world;
+
+import java.io.IOException;
+import java.util.List;
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.raft.NodeId;
+import io.raftctl.node.NodeLoop;
+import io.raftctl.raft.Raft;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.raft.Snapshot;
+import io.raftctl.storage.snapshot.SnapshotNames;
+import io.raftctl.storage.snapshot.SnapshotReader;
+import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.node.values.ValueStore;
+import io.raftctl.lab.simulation.invariants.Violation;
+/// Follows the snapshots, repairs and value files of one [NodeRun], for the invariants and the
+/// coverage.
+final class StorageChecks {
+  private final SimulatedNode node;
+  private final NodeId id;
+  private final World world;
+
+  /// The snapshots that were compared with those of the other nodes.
+  private List<Snapshot> held = List.of();
+
+  /// Whether the disk was full at the node's last turn.
+  private boolean wasDiskFull;
+
+  /// The number of entries that were repaired since the last start.
+  private long repairsSeen;
+
+  /// The same for values, and the size of the value files at the last turn.
+  private long valueRepairsSeen;
+
+  private long valueBytes;
+
+  StorageChecks(SimulatedNode node) {
+    this.node = node;
+    this.id = node.id();
+    this.world = node.world();
+  }
+
+  /// The node has installed a peer's snapshot.
+  void installed() {
+    world.coverage().reach(Mark.SNAPSHOT_INSTALLED);
+    if (wasDiskFull) {
+      world.coverage().reach(Mark.SNAPSHOT_INSTALLED_ON_FULL_DISK);
+    }
+  }
+
+  void turned(NodeLoop loop, List<Snapshot> snapshots) {
+    if (!snapshots.equals(held)) {
+      held = snapshots;
+      held.forEach(snapshot -> world.safety().holds(id, identified(snapshot)));
+    }
+    followRepairs(loop.raft());
+    countWork(loop.snapshots().values());
+    if (wasDiskFull != loop.isDiskFull()) {
+      world.note(id, id + (wasDiskFull ? " has disk space again" : " is short of disk space"));
+      world.coverage().reach(Mark.DISK_FULL_AND_HEALED, wasDiskFull ? 1 : 0);
+      wasDiskFull = loop.isDiskFull();
+    }
+  }
+
+  private void followRepairs(Raft raft) {
+    if (raft.damage().front() && !world.safety().disk(id).lacksSnapshot()) {
+      world.note(id, id + " has abandoned its state");
+      world.coverage().reach(Mark.STATE_ABANDONED);
+      world.safety().disk(id).lostSnapshotUpTo(raft.idAt(raft.firstIndex() - 1));
+    }
+    if (world.safety().disk(id).lacksSnapshot() && !raft.damage().front()) {
+      world.note(id, id + " has replaced its lost snapshot");
+      world.safety().disk(id).regainsSnapshot();
+      world.coverage().reach(Mark.SNAPSHOT_REPLACED);
+    }
+    world.coverage().reach(Mark.ENTRY_REPAIRED, raft.repaired() - repairsSeen);
+    repairsSeen = raft.repaired();
+  }
+
+  private void countWork(ValueStore values) {
+    if (values.isUsed()) {
+      world.coverage().reach(Mark.VALUE_REPAIRED, values.corrupt().repaired() - valueRepairsSeen);
+      valueRepairsSeen = values.corrupt().repaired();
+      long before = valueBytes;
+      valueBytes = values.files().bytes();
+      world.coverage().reach(Mark.VALUE_FILE_REMOVED, valueBytes < before ? 1 : 0);
+      Violation.unless(
+          node.mayHaveCorruptValues() || values.corrupt().count() == 0,
+          "durability: node %s has lost a value, although its disk is intact",
+          id);
+    }
+  }
+
+  /// A snapshot of this node with its length and checksum, so that it can be compared with those of
+  /// other nodes. It stays unidentified if it is corrupt or gone.
+  private Snapshot identified(Snapshot snapshot) {
+    SimulatedDisk disk = node.storage();
+    try {
+      for (String name : snapshot.isIdentified() ? List.<String>of() : SnapshotNames.names(disk)) {
+        if (SnapshotNames.index(name) == snapshot.last().index()) {
+          world.coverage().reach(Mark.CHECKPOINT_WRITTEN);
+          return SnapshotStore.inspect(disk, SimulatedNode.CLUSTER, name, SnapshotReader::verify)
+              .value();
+        }
+      }
+    } catch (IOException e) {
+      Violation.unless(node.mayHaveCorruptValues(), "snapshot: node %s cannot read it: %s", id, e);
+    }
+    return snapshot;
+  }
+}
