@@ -518,6 +518,9 @@
               <argLine>${jvm.short-tests}</argLine>
               <!-- Two processes for each of CI's two processors, because these tests wait half of the time. -->
               <forkCount>4</forkCount>
+              <environmentVariables>
+                <RAFTCTL_BASE_PORT>7${surefire.forkNumber}01</RAFTCTL_BASE_PORT>
+              </environmentVariables>
               <skipTests>${skip.unit}</skipTests>
             </configuration>
           </execution>

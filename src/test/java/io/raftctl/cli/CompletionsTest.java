@@ -1,5 +1,6 @@
 package io.raftctl.cli;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -95,6 +96,7 @@ class CompletionsTest {
     "'learn spl', 'learn split-votes'",
     "'test-raft -- python3 my', 'test-raft -- python3 my.py'"
   })
+  @LongRun
   void zshCompletesLessonsAndTheArgumentsOfAProgram(
       String typed, String completed, @TempDir Path folder) throws Exception {
     assumeThat(Path.of("/usr/bin/zsh")).as("zsh is installed").exists();

@@ -1,5 +1,6 @@
 package io.raftctl.cli;
 
+import io.raftctl.testing.LongRun;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -60,6 +61,7 @@ class ScenarioCommandTest {
   /// The seed determines the delays of messages and syncs. The result does not depend on them.
   @ParameterizedTest
   @MethodSource("stories")
+  @LongRun
   void builtInScenarioPassesWithOtherSeeds(String story) {
     String text = shell().run("scenario", "show", story).out();
     for (int seed = 2; seed <= 8; seed++) {

@@ -24,6 +24,7 @@ class SimulateCommandTest {
   private final Shell shell = new Shell(Map.of());
 
   @Test
+  @LongRun
   void totalsAreReported() {
     Run run = shell.run("simulate", "--seeds", "3");
 
@@ -83,6 +84,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @LongRun
   void nemesisSetsTheFaults() {
     String partitions = trace("--seed", "7", "--nemesis", "partition");
     String crashes = trace("--seed", "7", "--nemesis", "crash-storm");
@@ -92,6 +94,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @LongRun
   void coverageIsReported() {
     Run text = shell.run("simulate", "--seeds", "3");
     assertThat(text.out())
@@ -127,6 +130,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @LongRun
   void pageHasTheEventsOfTheSeed(@TempDir Path folder) throws IOException {
     Shell there = new Shell(InputStream.nullInputStream(), Map.of(), folder);
     Run run =
@@ -139,6 +143,7 @@ class SimulateCommandTest {
 
   /// `raftctl check` reads only the history, and comes to the same result as the simulation.
   @Test
+  @LongRun
   void historyIsLinearizable(@TempDir Path folder) throws IOException {
     Shell there = new Shell(InputStream.nullInputStream(), Map.of(), folder);
     there.run("simulate", "--seed", "7", "--history", "one.jsonl");

@@ -1,5 +1,6 @@
 package io.raftctl.fuzz;
 
+import io.raftctl.testing.LongRun;
 import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.api.RequestId;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Passes random input to parsers. A parser may throw only the exceptions of its contract.
 @Timeout(86_400)
+@LongRun
 class ParserFuzzTest {
   private static final List<String> WORDS =
       List.of(

@@ -1,5 +1,6 @@
 package io.raftctl.mutants;
 
+import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -188,7 +189,7 @@ class MutantsTest {
 
   /// The bug is a leader that knows no peers, and so commits without them.
   @Test
-  @LongRun
+  @Soak
   void simulatorCatchesOnlyBugs(@TempDir Path folder) throws Exception {
     MutantTester own = new MutantTester(tester.root(), folder, tester.classPath(), tester.limit());
     List<Check> simulator = List.of(new Check(Check.SIMULATOR, List.of(), 2));

@@ -1,5 +1,6 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -160,6 +161,7 @@ class ClientPortFlagsTest {
   }
 
   @Test
+  @LongRun
   void flagsSetTheStreamsAndThePingsOfAConnection() throws Exception {
     start(
         "http",

@@ -1,5 +1,6 @@
 package io.raftctl.cli.learn;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
@@ -83,6 +84,7 @@ class LessonsTest {
 
   @ParameterizedTest
   @MethodSource("names")
+  @LongRun
   void eachWrongAnswerGetsItsOwnReason(String name) throws Exception {
     List<Question> questions = Course.lesson(name).questions();
     int rounds = questions.stream().mapToInt(it -> it.choices().size() - 1).max().orElseThrow();
@@ -216,6 +218,7 @@ class LessonsTest {
           match-index / false / send 1 put x a; sleep 10ms
           figure-8    / false / sleep 10
           """)
+  @LongRun
   void taskIsJudgedByTheClusterAndNotByItsSolution(String name, boolean solves, String lines) {
     Run run = run(List.of(lines.split("; ", -1)), "learn", name, "--task");
 
@@ -342,6 +345,7 @@ class LessonsTest {
 
   @ParameterizedTest
   @MethodSource("names")
+  @LongRun
   void onlyTheLastLessonHasPreCandidates(String name) throws Exception {
     String events =
         StoryPage.events(Story.play(Course.lesson(name), null, true, null).events()).toString();
@@ -417,6 +421,7 @@ class LessonsTest {
   /// earlier files.
   @ParameterizedTest
   @MethodSource("releasedAnswers")
+  @LongRun
   void answersOfAReleaseStillSolveTheirLesson(String line) {
     String[] parts = line.split(":? ", 3);
     Path earlier = BASE.resolve("docs/examples/lessons-" + parts[0] + "/" + parts[1] + ".raft");

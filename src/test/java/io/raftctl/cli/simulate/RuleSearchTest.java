@@ -1,5 +1,6 @@
 package io.raftctl.cli.simulate;
 
+import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
@@ -10,7 +11,6 @@ import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.testing.CpuBound;
-import io.raftctl.testing.LongRun;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
@@ -35,7 +35,7 @@ class RuleSearchTest {
 
   @ParameterizedTest
   @EnumSource
-  @LongRun
+  @Soak
   void eachRuleHasAStory(Rule rule) throws Exception {
     assertThat(find(rule).getString("rule")).isEqualTo(rule.word());
   }

@@ -1,5 +1,6 @@
 package io.raftctl.cli.testraft;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Slow
+@LongRun
 class TrialPageBrowserTest {
   @Test
   void pageStopsAtTheFindingAndKeepsTheProgramsTextAsText(@TempDir Path folder) throws Exception {

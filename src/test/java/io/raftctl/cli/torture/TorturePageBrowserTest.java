@@ -1,5 +1,6 @@
 package io.raftctl.cli.torture;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
@@ -30,6 +31,7 @@ import org.openqa.selenium.Keys;
 
 /// The report of `torture` in a real browser.
 @Slow
+@LongRun
 class TorturePageBrowserTest {
   private static final long SECOND = 1_000_000_000;
   private static final String MARKUP = "</script><b>lost</b>";

@@ -153,6 +153,7 @@ class CheckerTest {
 
   /// Each unknown outcome is one more way to explain later answers.
   @Test
+  @LongRun
   void wrongAnswerAfterManyUnknownOutcomesIsFoundQuickly() throws Exception {
     List<Operation> seen = new ArrayList<>(Histories.correct(new SplittableRandom(4), 20_000, 20));
     long lost = seen.stream().filter(it -> it.result() == Result.UNKNOWN).count();
@@ -171,6 +172,7 @@ class CheckerTest {
 
   /// Thirty clients write to one register, and few reads show the order of the writes.
   @Test
+  @LongRun
   void wrongAnswerAfterConcurrentWritesIsFoundQuickly() throws Exception {
     SplittableRandom random = new SplittableRandom(6);
     List<Operation> history = new ArrayList<>();
@@ -364,6 +366,7 @@ class CheckerTest {
 
   /// The wrong answer arrives last, after more than 100,000 correct ones.
   @Test
+  @LongRun
   void wrongAnswerOfAVeryLongReadIsFound() throws Exception {
     int reads = 135_000;
     List<Operation> history = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.raftctl.lab.scenario;
 
+import io.raftctl.testing.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -69,7 +70,7 @@ class SeedScriptTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void scriptOfASeedGivesTheSameRun() {
     for (long seed = 1; seed <= Depth.count(2, 25); seed++) {
       assertSame(seed, RunOptions.NONE);

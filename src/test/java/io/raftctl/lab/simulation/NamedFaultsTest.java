@@ -124,12 +124,14 @@ class NamedFaultsTest {
   }
 
   @Test
+  @LongRun
   void withoutFaultsNothingFails() {
     assertThat(reached(EnumSet.noneOf(NamedFault.class))).isEmpty();
   }
 
   /// Faults that exclude each other occur in different worlds.
   @Test
+  @LongRun
   void withAllFaultsEachOccurs() {
     Set<Mark> reached = reached(EnumSet.allOf(NamedFault.class));
 

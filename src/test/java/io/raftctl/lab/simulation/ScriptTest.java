@@ -29,6 +29,7 @@ class ScriptTest {
 
   /// `SeedScriptTest` covers the first seeds, and also writes and reads their lines.
   @Test
+  @LongRun
   void scriptOfASeedGivesTheSameRun() {
     for (long seed = 26; seed <= Depth.count(28, 50); seed++) {
       assertSame(seed, RunOptions.NONE);

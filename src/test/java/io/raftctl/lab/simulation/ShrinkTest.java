@@ -101,6 +101,7 @@ class ShrinkTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @LongRun
   void noActionOfAShrunkRunCanBeRemoved(Bug bug) {
     SimulationFailure failure = bug.firstFailure();
     Script left = Simulation.shrink(failure, _ -> {}, () -> false, bug.injectedBug).script();

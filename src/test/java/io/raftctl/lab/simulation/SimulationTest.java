@@ -115,6 +115,27 @@ class SimulationTest {
   }
 
   @Test
+  void storeRecoversFromFullDisksAndLostValues() {
+    long seed =
+        LongStream.rangeClosed(1, SEARCHED)
+            .filter(SimulationTest::hasThreeNodesToScale)
+            .findFirst()
+            .orElseThrow();
+    Coverage reached = run(seed).coverage;
+    assertThat(List.of(Mark.FULL_DISK_FREED, Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED))
+        .allMatch(mark -> reached.count(mark) > 0);
+  }
+
+  private static boolean hasThreeNodesToScale(long seed) {
+    WorldConfig world = RandomWorlds.of(seed, RunOptions.NONE).world();
+    return world.core().isToScale()
+        && world.nodes() == 3
+        && world.membersStay()
+        && !world.has(FaultConfig.LOST_DISKS);
+  }
+
+  @Test
+  @LongRun
   void sameSeedGivesTheSameTrace() {
     for (long seed = 1; seed <= Depth.count(2, 5); seed++) {
       assertThat(Simulation.run(seed, RunOptions.NONE, RunObservers.none()))
@@ -167,6 +188,7 @@ class SimulationTest {
     }
 
     @Test
+    @LongRun
     void commitOfUnmatchedEntries() {
       String failure =
           firstFailure(
@@ -199,6 +221,7 @@ class SimulationTest {
     /// The message to the successor is lost, so the cluster waits for the hanging disk of its
     /// leader.
     @Test
+    @LongRun
     void leaderWithAHangingDisk() {
       assertFound(
           Bugs.onMessages(
@@ -223,6 +246,7 @@ class SimulationTest {
 
     /// Every unknown session is taken for a new one.
     @Test
+    @LongRun
     void reopenedSession() {
       assertFound(
           Bugs.onCommands(
@@ -264,6 +288,7 @@ class SimulationTest {
     }
 
     @Test
+    @LongRun
     void cancellationWithoutEffect() {
       InjectedBug forgetful =
           new InjectedBug() {

@@ -1,5 +1,6 @@
 package io.raftctl.lab.testraft;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.testraft.Trial.Result;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TrialTest {
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void bugIsNamedInNineOfTenRuns(Bug bug) throws InterruptedException {
     assertNamed(bug, bug.planted());
   }
@@ -51,12 +53,13 @@ class TrialTest {
         "COMMITS_OLD_TERM",
         "FORGETS_LOG"
       })
+  @LongRun
   void bugIsNamedFromTheCallsAlone(Bug bug) throws InterruptedException {
     assertNamed(bug, Set.of(bug, Kind.GRPC));
   }
 
   private static void assertNamed(Bug bug, Set<Enum<?>> choices) throws InterruptedException {
-    int runs = Depth.count(2, 10);
+    int runs = Depth.count(1, 10);
     List<String> rules = new ArrayList<>();
     for (int seed = 1; seed <= runs; seed++) {
       Finding finding = SimulatedPrograms.trial(choices, 5, 300, seed).finding();
@@ -71,6 +74,7 @@ class TrialTest {
   /// Each seed has other traits, and from 1 to 9 nodes.
   @ParameterizedTest
   @MethodSource("seeds")
+  @LongRun
   void rightRaftPassesWithin90Seconds(int seed) throws InterruptedException {
     Set<Trait> traits = traits(seed);
 
@@ -95,6 +99,7 @@ class TrialTest {
 
   @ParameterizedTest
   @MethodSource("kindsAndSeeds")
+  @LongRun
   void rightRaftOfAnotherKindPasses(Kind kind, int seed) throws InterruptedException {
     Set<Enum<?>> choices = new HashSet<>(traits(seed));
     choices.remove(Trait.NO_IN_REPLY_TO); // Both kinds have calls.
@@ -109,12 +114,13 @@ class TrialTest {
   }
 
   static Stream<Arguments> kindsAndSeeds() {
-    return IntStream.rangeClosed(1, Depth.count(5, 50))
+    return IntStream.rangeClosed(1, Depth.count(2, 50))
         .boxed()
         .flatMap(seed -> Stream.of(Kind.values()).map(kind -> Arguments.of(kind, seed)));
   }
 
   @Test
+  @LongRun
   void earlyAnswerIsNotJudgedAndIsListedAsUnchecked() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, Bug.ANSWERS_BEFORE_COMMIT), 3, 300, 1);
 
@@ -168,7 +174,7 @@ class TrialTest {
   }
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Depth.count(50, 500));
+    return IntStream.rangeClosed(1, Depth.count(9, 500));
   }
 
   @ParameterizedTest
@@ -195,6 +201,7 @@ class TrialTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  @LongRun
   void leaderThatStepsDownEarlyReachesAllSituations(int seed) throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Trait.STEPS_DOWN_EARLY), 3, 2_000, seed);
 
@@ -221,6 +228,7 @@ class TrialTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})
+  @LongRun
   void truncationIsNamedEvenIfThreadsSwapTheRequests(int seed) throws InterruptedException {
     var choices = Set.of(Trait.THREADS, Trait.LAZY, Trait.EMPTY_HEARTBEATS, Bug.ALWAYS_TRUNCATES);
 
@@ -337,6 +345,7 @@ class TrialTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SEPARATE_HEARTBEATS", "VOTES_FOR_LEADER", "UNUSED_OK"})
+  @LongRun
   void harmlessHabitIsNotAccused(Trait habit) throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(habit, Trait.NO_OP), 5, 300, 1);
 

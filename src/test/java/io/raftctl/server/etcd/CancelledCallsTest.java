@@ -1,5 +1,6 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.testing.LongRun;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients that give up while their node has no leader. Their calls must have no effect after the
 /// election.
 @Slow
+@LongRun
 class CancelledCallsTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final ByteString KEPT = ByteString.copyFromUtf8("kept");

@@ -1,5 +1,6 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that want the same lock or leadership. The same steps run with an etcd, and all replies
 /// must be the same.
+@LongRun
 class CompetingClientsTest {
   private static final ByteString NAME = ByteString.copyFromUtf8("name");
 

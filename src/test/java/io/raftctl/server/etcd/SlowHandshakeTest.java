@@ -1,5 +1,6 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A proxy forwards the whole timeout of a call, even if the call has waited for its connection.
 @Slow
+@LongRun
 class SlowHandshakeTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();

@@ -1,5 +1,6 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that is stopped while clients write through it.
 @Slow
+@LongRun
 class StoppingNodeTest {
   private static final int WRITERS = 16;
 

@@ -1,5 +1,6 @@
 package io.raftctl.server.grpc;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -288,6 +289,7 @@ class PeerChannelsTest {
   }
 
   @Test
+  @LongRun
   void distrustedNodeGetsNoMoreRequests() throws Exception {
     Server server = start(identity("first/1", "trusted.crt"));
     Path trusted = Files.writeString(folder.resolve("trusted-here.crt"), certificate("first"));

@@ -15,13 +15,13 @@ import org.openqa.selenium.Keys;
 
 /// The page of a running cluster, used with the keyboard only.
 @Slow
+@LongRun
 class LivePageBrowserTest {
   /// Long enough that a leader stays on a busy machine.
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
   /// Without CheckQuorum, the leader takes the write however long after the cut it arrives.
   @Test
-  @LongRun
   void entryOfALeaderThatWasCutOffIsReplaced(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, ELECTION_TIMEOUT, true);
         Browser browser = Browser.start()) {
@@ -62,7 +62,6 @@ class LivePageBrowserTest {
   }
 
   @Test
-  @LongRun
   void pageContinuesAfterItsNodeWasDown(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, Duration.ofMillis(500));
         Browser browser = Browser.start()) {
@@ -84,7 +83,6 @@ class LivePageBrowserTest {
   }
 
   @Test
-  @LongRun
   void pageOfAnotherClusterAtTheSameAddressIsReplaced(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, Duration.ofMillis(500));
         Browser browser = Browser.start()) {
@@ -120,7 +118,6 @@ class LivePageBrowserTest {
   }
 
   @Test
-  @LongRun
   void typedCommandReplacesTheOneBefore(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, Duration.ofMillis(500));
         Browser browser = Browser.start()) {

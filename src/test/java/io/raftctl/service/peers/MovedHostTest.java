@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A moved node restarts with a new `--listen`, while `--peers` still has its old address.
 @Slow
+@LongRun
 class MovedHostTest {
   private static final List<String> IDS = List.of("1", "2", "3");
 
@@ -100,7 +101,6 @@ class MovedHostTest {
   /// While node 3 is down, an operator changes its address back. The log of node 3 still has the
   /// new address, but the leader connects to the old one.
   @Test
-  @LongRun
   void nodeReportsAnAddressThatOnlyItsOwnLogHas() throws Exception {
     for (String id : IDS) {
       peers.put(new NodeId(id), new Address("127.0.0.1", FreePorts.choose()));
@@ -139,7 +139,6 @@ class MovedHostTest {
   /// The others connect to node 3, and refuse its certificate. Node 2 starts last, at a new
   /// address. By the time it reports its move, node 3 would have reported one too.
   @Test
-  @LongRun
   void nodeWithAMisnamedCertificateHasNotMoved() throws Exception {
     for (String id : IDS) {
       peers.put(new NodeId(id), new Address("127.0.0.1", FreePorts.choose()));

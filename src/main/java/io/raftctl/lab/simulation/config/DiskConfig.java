@@ -30,6 +30,10 @@ public record DiskConfig(
     misdirects = misdirects && rot != RotConfig.NONE;
   }
 
+  DiskConfig withoutCopyOnWrite() {
+    return new DiskConfig(syncMicrosMax, false, rot, misdirects, damagesVotes, damagesSnapshots);
+  }
+
   /// Creates an empty disk.
   public SimulatedDisk empty(NodeId id, SplittableGenerator random) {
     SimulatedDisk empty = new SimulatedDisk("disk-" + id, random.split());

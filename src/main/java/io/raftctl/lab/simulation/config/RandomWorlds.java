@@ -22,7 +22,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
   private static final int PRODUCTION_TICKS = 300;
   private static final int FIGURE_8_ONE_IN = 8;
   private static final int FAR_ONE_IN = 8;
-  private static final int TO_SCALE_ONE_IN = 3;
+
   private static final int FAR_TICKS = 30;
 
   /// Half of a round trip of 50 to 400 ms.
@@ -45,26 +45,28 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       LoadConfig pace = pace();
       int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP) ? 1 : 0, pick(0, 1, 2, 2));
       RotConfig rot = rot();
-      boolean isToScale = drawn <= 4 && isToScale(pace);
+
       EnumSet<FaultConfig> possibleFaults = possibleFaults(rot);
+      LinkConfig links = links();
+      DiskConfig disks = disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS));
+      NodeConfig core = core();
+      boolean isToScale =
+          drawn <= 4 && core.segmentBytes() == core.toScale().segmentBytes() && isQuick(pace);
       WorldConfig world =
           new WorldConfig(
               options.nodes() > 0 ? options.nodes() : drawn,
               isToScale ? 0 : spares,
-              links(),
-              disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS) && !isToScale),
-              isToScale ? core().toScale() : core(),
+              links,
+              isToScale ? disks.withoutCopyOnWrite() : disks,
+              isToScale ? core.toScale() : core,
               possibleFaults);
       return new RandomWorlds(world, isProduction() ? pace.ofProduction() : pace);
     }
 
-    /// Such a world ends with full disks and lost values. With many sessions, that would take long.
-    private boolean isToScale(LoadConfig pace) {
-      return !faults.isNamed()
-          && !isProduction()
-          && distanceMicros() == 0
-          && pace.clients() <= 3
-          && RandomSources.of(seed, "scale").nextInt(TO_SCALE_ONE_IN) == 0;
+    /// A world that is to scale ends with full disks and lost values, so the rest must take little
+    /// time.
+    private boolean isQuick(LoadConfig pace) {
+      return !faults.isNamed() && !isProduction() && distanceMicros() == 0 && pace.clients() <= 3;
     }
 
     private boolean isProduction() {

@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.config;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ class WorldTextTest {
   }
 
   @Test
+  @LongRun
   void textOfAWorldIsParsedBack() {
     for (long seed = 1; seed <= 500; seed++) {
       WorldConfig world = RandomWorlds.of(seed, RunOptions.NONE).world();

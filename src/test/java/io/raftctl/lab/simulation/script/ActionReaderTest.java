@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.script;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ class ActionReaderTest {
   }
 
   @Test
+  @LongRun
   void textOfAnActionIsParsedBack() {
     Set<String> verbs = new HashSet<>();
     for (long seed = 1; seed <= 12 && !verbs.containsAll(ActionReader.VERBS); seed++) {
