@@ -1,5 +1,6 @@
 package io.raftctl.cli;
 
+import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -132,6 +133,7 @@ class FullDiskEndToEndTest {
   /// There is room for the snapshot, but not for more log. The log that the snapshot replaces frees
   /// enough space to continue.
   @Test
+  @Soak
   void nodeInstallsASnapshotOnAFullDisk() throws Exception {
     catchUpOnAFullDisk("del", new ProcessRun(1, "(not found)\n".repeat(170), ""), 4);
   }

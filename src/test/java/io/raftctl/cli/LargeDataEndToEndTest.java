@@ -1,14 +1,16 @@
 package io.raftctl.cli;
 
-import io.raftctl.api.Json;
-import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
+import io.raftctl.server.Requests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.grack.nanojson.JsonObject;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.raftctl.api.Json;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.storage.values.ValueFiles;
@@ -152,7 +154,10 @@ class LargeDataEndToEndTest {
     assertRepeatedLongRangeReportsIt();
     assertThat(shell.run("status").out()).contains("1 value is corrupt");
     assertThat(shell.run("log", "verify", "1").out()).contains("1 value is corrupt");
-    assertThat(http(1, "/readyz")).contains("1 value is corrupt");
+    String operators =
+        Files.readString(folder.resolve("1.ready")).replaceAll("(?s).*http (.*?),.*", "$1");
+    assertThat(Requests.get(Address.parse(operators), "/readyz").body())
+        .contains("1 value is corrupt");
     shell.assertOk("OK\n", "put", "later", "v");
     only.destroyForcibly().waitFor();
     Files.move(folder.resolve("data-1"), folder.resolve("old"));

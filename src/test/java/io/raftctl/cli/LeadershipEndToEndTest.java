@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Nodes 2 and 3 have an election timeout of ten minutes. So they lead only after a transfer.
 @EndToEnd
+@LongRun
 class LeadershipEndToEndTest {
   @TempDir Path folder;
   private List<String> addresses;
@@ -43,7 +44,6 @@ class LeadershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void stoppedLeaderHandsOver() throws Exception {
     shell.assertOk("OK\n", "put", "k", "v");
     nodes.getFirst().destroy();
@@ -69,7 +69,6 @@ class LeadershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void failedTransferKeepsTheLeader() throws Exception {
     nodes.getLast().destroyForcibly().waitFor();
     ProcessRun run = shell.run("leader", "transfer", "3", "--timeout", "3s");
@@ -81,7 +80,6 @@ class LeadershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void followerReadsNeedALeader() throws Exception {
     shell.assertOk("OK\n", "put", "k", "v");
     shell.assertOk("v\n", "get", "k", "-e", addresses.get(1));

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Damages the files of real nodes, which then repair them.
 @EndToEnd
+@LongRun
 class RepairEndToEndTest {
   private static final Pattern ENTRY = Pattern.compile("entry (\\d+) of term (\\d+)");
 
@@ -83,7 +84,6 @@ class RepairEndToEndTest {
   /// `log verify` requests all entries from the running node, which finds the damage when it reads
   /// the entry.
   @Test
-  @LongRun
   void damageIsRepairedWhenItIsRead() throws Exception {
     int follower = follower();
     String address = addresses.get(follower - 1);
@@ -104,7 +104,6 @@ class RepairEndToEndTest {
 
   /// The cluster continues when a node with a copy of the entry has started.
   @Test
-  @LongRun
   void entryWithoutACopyBlocksTheCluster() throws Exception {
     shell.killAll();
     byte[] intact = Files.readAllBytes(segment(2));
@@ -139,7 +138,6 @@ class RepairEndToEndTest {
   }
 
   @Test
-  @LongRun
   void nodeRejoinsAfterLosingItsVote() throws Exception {
     int follower = follower();
     kill(follower);

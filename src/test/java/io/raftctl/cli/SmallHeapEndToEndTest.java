@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A real node whose data take much of its heap.
 @EndToEnd
+@LongRun
 class SmallHeapEndToEndTest {
   private static final int KEYS = 1500;
   private static final String VALUE = "x".repeat(10_000);
@@ -59,7 +60,6 @@ class SmallHeapEndToEndTest {
 
   /// Small values stay in the heap. With its session, the limit is reached after about 78,000 keys.
   @Test
-  @LongRun
   void nodeRefusesWritesAtTheComputedLimitOfItsMemory() throws Exception {
     start("-Xmx64m " + Launcher.SHORT_LIVED);
     String value = "x".repeat(250);

@@ -1,5 +1,6 @@
 package io.raftctl.system;
 
+import io.raftctl.testing.LongRun;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Compares everything that a program inherits, with and without raftctl.
 @EnabledOnOs(OS.LINUX)
 @EndToEnd
+@LongRun
 class InheritanceEndToEndTest {
   /// Writes its inheritance to a file, a fact on each line. It reads its signals with built-in
   /// commands, before the shell changes them. Its exit code ends `watch` and the start of a node.

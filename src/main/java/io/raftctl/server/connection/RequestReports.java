@@ -1,5 +1,6 @@
 package io.raftctl.server.connection;
 
+import io.raftctl.transport.RefusalKind;
 import io.raftctl.api.Latencies;
 import io.raftctl.api.NodeLog;
 import io.raftctl.security.CertifiedName;
@@ -125,7 +126,8 @@ public final class RequestReports {
     }
 
     private void logIfDenied(RequestException problem) {
-      if (problem.isDenial()) {
+      // A lost disk is no question of permissions, and has a line of its own.
+      if (problem.isDenial() && problem.kind() != RefusalKind.LOST_DISK) {
         denials.log("denied %s: %s".formatted(description(), problem.message()));
       }
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `with-cluster` as a process. After each test, neither a node nor its data may be left.
 @EndToEnd
+@LongRun
 class WithClusterEndToEndTest {
   @TempDir private Path folder;
   private Path temporary;
@@ -79,7 +80,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void clusterWithAuthIsControlledWithoutAUser() throws Exception {
     String script =
         """
@@ -98,7 +98,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void nodesRunIfAVariableOfJavaChoosesTheCollector() throws Exception {
     order("-n", "1", "--", "true")
         .with("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC")
@@ -107,7 +106,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void nodesTakeTheirOwnOptionsForJava() throws Exception {
     Path log = folder.resolve("gc.log");
     order("-n", "1", "--", "true")
@@ -118,7 +116,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void commandThatCannotRunHasTheExitCodesOfShells() throws Exception {
     ProcessRun missing = order("-n", "1", "--", "no-such-program").run();
     missing.assertExit(127);
@@ -135,7 +132,6 @@ class WithClusterEndToEndTest {
   /// A command may release its locks when it gets a signal, so the cluster ends after the command.
   @ParameterizedTest
   @ValueSource(strings = {"TERM", "INT", "HUP"})
-  @LongRun
   void signalEndsTheCommandAndThenTheCluster(String signal) throws Exception {
     String script =
         "trap '\"$RAFTCTL\" put k v >late; exit 9' INT TERM; sleep 600 & echo $! >child; wait";
@@ -155,7 +151,6 @@ class WithClusterEndToEndTest {
 
   /// The signal ends the shell at once, but not the program that it runs.
   @Test
-  @LongRun
   void clusterEndsAfterAllProcessesOfTheCommand() throws Exception {
     String program =
         "exec 2>/dev/null; trap '\"$RAFTCTL\" put k v >late; exit' TERM; touch ready;"
@@ -173,7 +168,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void failedCommandKeepsTheDataOnRequest() throws Exception {
     ProcessRun fine = order("-n", "1", "--keep-on-failure", "--", "true").run();
     assertThat(fine).isEqualTo(new ProcessRun(0, "", ""));
@@ -198,7 +192,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void scriptOfFaultsRunsBesideTheCommandAndEndsWithIt() throws Exception {
     Files.writeString(
         folder.resolve("faults"),
@@ -233,7 +226,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void failedScriptOfFaultsFailsACommandThatSucceeds() throws Exception {
     Files.writeString(folder.resolve("faults"), "start 1\n");
     Process process =
@@ -248,7 +240,6 @@ class WithClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void nodesThatTheCommandHasStartedOrPausedEndWithAKilledSupervisor() throws Exception {
     String script =
         "\"$RAFTCTL\" kill all && \"$RAFTCTL\" start all && \"$RAFTCTL\" pause 1 --for 1h && cat";
@@ -266,7 +257,6 @@ class WithClusterEndToEndTest {
 
   /// Each cluster has its own registry, as on a build server where each job has its own home.
   @Test
-  @LongRun
   void clustersThatStartAtOnceGetDifferentPorts() throws Exception {
     List<Order> orders =
         Stream.of("a", "b", "c", "d")

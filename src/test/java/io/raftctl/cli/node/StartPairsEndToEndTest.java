@@ -1,9 +1,9 @@
 package io.raftctl.cli.node;
 
+import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
-import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Launcher;
@@ -72,22 +72,20 @@ class StartPairsEndToEndTest {
 
   @ParameterizedTest
   @EnumSource(Way.class)
+  @Soak
   void secondStartContinuesOrIsRefused(Way first) throws Exception {
     assertThat(count(first)).isEqualTo("1");
     shell.script("mkdir -p raftctl-data saved && cp -R raftctl-data saved").run().assertExit(0);
     for (Way second : Way.values()) {
-      if (second.directory.equals(first.directory) || Depth.count(0, 1) == 1) {
-        shell.script("rm -r raftctl-data && cp -R saved/raftctl-data .").run().assertExit(0);
-        if (first == Way.JOINED && second == Way.ALONE) {
-          shell.start("1", options(1).toArray(String[]::new));
-          Await.until("it waits for its peer", () -> shell.log("1").contains("node 4 at"));
-          shell.run("status").assertExit(1);
-          shell.killAll();
-        } else {
-          assertThat(count(second))
-              .as("%s after %s", second, first)
-              .matches(expected(first, second));
-        }
+
+      shell.script("rm -r raftctl-data && cp -R saved/raftctl-data .").run().assertExit(0);
+      if (first == Way.JOINED && second == Way.ALONE) {
+        shell.start("1", options(1).toArray(String[]::new));
+        Await.until("it waits for its peer", () -> shell.log("1").contains("node 4 at"));
+        shell.run("status").assertExit(1);
+        shell.killAll();
+      } else {
+        assertThat(count(second)).as("%s after %s", second, first).matches(expected(first, second));
       }
     }
   }

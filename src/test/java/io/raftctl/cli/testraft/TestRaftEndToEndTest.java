@@ -90,6 +90,7 @@ class TestRaftEndToEndTest {
 
   @ParameterizedTest
   @MethodSource("misbehaviours")
+  @LongRun
   void misbehavingProgramGetsOneLine(String script, int exit, String expected) throws Exception {
     ProcessRun run = run("-n 1", List.of("sh", "-c", script));
 

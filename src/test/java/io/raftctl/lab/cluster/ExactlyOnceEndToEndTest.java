@@ -1,5 +1,6 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.status.Observation;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// increment is applied once, and `outcome` settles those with an unknown outcome.
 @Timeout(300)
 @EndToEnd
+@LongRun
 class ExactlyOnceEndToEndTest {
   private static final int KILLS = Depth.count(2, 3);
   private static final int STREAM_REQUESTS = 32;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// settings; all others join.
 @Timeout(300)
 @EndToEnd
+@LongRun
 class MembershipEndToEndTest {
   private static final int UNAVAILABLE = 3;
   private static final int INDETERMINATE = 4;
@@ -91,7 +92,6 @@ class MembershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void severalNodesAreAddedInOneChange() throws Exception {
     found(3);
     assertOk("member", "add", "4=" + address(4), "5=" + address(5));
@@ -108,7 +108,6 @@ class MembershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void changeThatLosesTheQuorumIsRefused() throws Exception {
     found(3);
     int leader = awaitLeader();
@@ -123,7 +122,6 @@ class MembershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void removedNodeEndsWithoutDisturbingTheCluster() throws Exception {
     found(3);
     int removed = awaitLeader() == 3 ? 2 : 3;
@@ -145,7 +143,6 @@ class MembershipEndToEndTest {
   /// The node no longer knows how it voted. Entries that it had acknowledged together with one
   /// other node have a single copy now.
   @Test
-  @LongRun
   void memberWithoutItsDirectoryIsRefusedWithAHint() throws Exception {
     found(3);
     int wiped = awaitLeader(); // A leader's incarnation is in the log.
@@ -178,7 +175,6 @@ class MembershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void killedJoiningNodeContinuesAfterItsRestart() throws Exception {
     found(2);
     for (int write = 0; write < 20; write++) {
@@ -203,7 +199,6 @@ class MembershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void joiningNeedsTheRightClusterAndAnId() throws Exception {
     found(1);
     start(4, "--join=" + address(1), "--cluster=other");
@@ -217,7 +212,6 @@ class MembershipEndToEndTest {
   }
 
   @Test
-  @LongRun
   void movedMemberReportsItsAddress() throws Exception {
     found(2);
     join(4);
@@ -231,7 +225,6 @@ class MembershipEndToEndTest {
   /// Neither of the two members leads without the other one. So the log cannot contain the new
   /// address of the second member, and the first one must learn it from the second member itself.
   @Test
-  @LongRun
   void movedMemberIsFoundEvenIfTheQuorumNeedsIt() throws Exception {
     found(1);
     join(4);

@@ -1,5 +1,6 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -126,6 +127,7 @@ class PowerLossEndToEndTest {
   }
 
   @Test
+  @Soak
   void powerLossOfOneNodeLosesNoWrite() throws Exception {
     start();
     int cuts = cuts(0);

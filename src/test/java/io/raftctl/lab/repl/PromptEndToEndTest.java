@@ -21,6 +21,7 @@ import org.openqa.selenium.Keys;
 
 /// Types at a prompt on a real pseudo-terminal.
 @EndToEnd
+@LongRun
 class PromptEndToEndTest {
   private static final String CTRL_C = "\u0003";
   private static final String CTRL_D = "\u0004";
@@ -88,7 +89,6 @@ class PromptEndToEndTest {
   }
 
   @Test
-  @LongRun
   void interruptEndsTheCommandOnly() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1", "--ephemeral")) {
@@ -110,7 +110,6 @@ class PromptEndToEndTest {
 
   /// Terminals mark pasted text, so that a program can tell it from what was typed.
   @Test
-  @LongRun
   void eachPastedLineIsACommandOfItsOwn() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1", "--ephemeral")) {
@@ -132,7 +131,6 @@ class PromptEndToEndTest {
   }
 
   @Test
-  @LongRun
   void reportsAddedAndRemovedMembers() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "--ephemeral")) {
@@ -157,7 +155,6 @@ class PromptEndToEndTest {
   }
 
   @Test
-  @LongRun
   void pageShowsTheClusterAndKillsItsNodes() throws Exception {
     try (InteractiveProcess person =
             InteractiveProcess.onTerminal(raftctl, "local-cluster", "--ephemeral");
@@ -190,7 +187,6 @@ class PromptEndToEndTest {
   }
 
   @Test
-  @LongRun
   void withAuthOnlyThePageAndTheFaultsNeedNoUser() throws Exception {
     Files.writeString(folder.resolve("password"), "secret\n");
     try (InteractiveProcess person =

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `raftctl torture -e` on separate nodes that serve other clients meanwhile.
 @EndToEnd
+@LongRun
 class TortureElsewhereEndToEndTest {
   private static final NodeProbe PROBE =
       new NodeProbe(Duration.ofSeconds(5), ClientCredentials.NONE);
@@ -80,7 +81,6 @@ class TortureElsewhereEndToEndTest {
   }
 
   @Test
-  @LongRun
   void faultsAreInjectedAndHealed() throws Exception {
     startNodes("--faults");
 
@@ -126,7 +126,6 @@ class TortureElsewhereEndToEndTest {
   }
 
   @Test
-  @LongRun
   void ctrlCUnblocksLinks() throws Exception {
     startNodes("--faults");
     Order order =
