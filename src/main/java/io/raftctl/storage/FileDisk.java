@@ -1,7 +1,7 @@
 package io.raftctl.storage;
 
-import io.raftctl.system.BlockingReads;
 import io.raftctl.system.BackgroundSync;
+import io.raftctl.system.BlockingReads;
 import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;

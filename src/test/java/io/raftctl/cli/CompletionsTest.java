@@ -1,10 +1,10 @@
 package io.raftctl.cli;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.raftctl.testing.GeneratedFile;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.raftctl.cli;
 
-import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -14,6 +13,7 @@ import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.SmallDisk;
+import io.raftctl.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

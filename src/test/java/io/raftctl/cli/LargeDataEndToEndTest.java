@@ -1,7 +1,5 @@
 package io.raftctl.cli;
 
-import io.raftctl.api.Address;
-import io.raftctl.server.Requests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,9 +8,11 @@ import com.google.protobuf.ByteString;
 import com.grack.nanojson.JsonObject;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.server.Requests;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;

@@ -1,6 +1,5 @@
 package io.raftctl.cli;
 
-import io.raftctl.testing.LongRun;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -12,6 +11,7 @@ import io.raftctl.cli.scenario.ScenarioCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.scenario.BuiltInScenarios;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NeedsDevFull;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.raftctl.fuzz;
 
-import io.raftctl.testing.LongRun;
 import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.api.RequestId;
@@ -22,6 +21,7 @@ import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.testing.LongRun;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

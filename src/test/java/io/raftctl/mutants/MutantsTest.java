@@ -1,12 +1,12 @@
 package io.raftctl.mutants;
 
-import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.testing.GeneratedFile;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
+import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

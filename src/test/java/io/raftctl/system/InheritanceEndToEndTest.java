@@ -1,12 +1,12 @@
 package io.raftctl.system;
 
-import io.raftctl.testing.LongRun;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.store.OneNodeStore;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.nio.file.Files;

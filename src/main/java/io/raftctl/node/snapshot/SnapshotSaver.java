@@ -352,7 +352,8 @@ public final class SnapshotSaver {
     }
     Consumer<SnapshotJob.Result> finish =
         result -> {
-          if (result.failure() instanceof IOException failure) {
+          IOException failure = result.failure();
+          if (failure != null) {
             reportFailure(state.last(), failure);
           }
           if (space.isReserveInUse()) {

@@ -1,6 +1,5 @@
 package io.raftctl.server.connection;
 
-import io.raftctl.transport.RefusalKind;
 import io.raftctl.api.Latencies;
 import io.raftctl.api.NodeLog;
 import io.raftctl.security.CertifiedName;
@@ -8,6 +7,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
+import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.Collection;
 import java.util.Map;

@@ -187,7 +187,8 @@ public final class Survivor implements Closeable {
   public void allEntries(Consumer<Entry> taker) throws IOException {
     Inspection.Walk walk = log.walk(log.terms().firstIndex());
     for (Inspection.Found found = walk.next(); found != null; found = walk.next()) {
-      if (found.data() instanceof byte[] data) {
+      byte[] data = found.data();
+      if (data != null) {
         taker.accept(new Entry(found.id(), found.kind(), data));
       }
     }

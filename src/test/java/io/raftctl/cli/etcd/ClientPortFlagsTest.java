@@ -1,6 +1,5 @@
 package io.raftctl.cli.etcd;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.TestNodes;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.RawHttp2;
 import java.io.EOFException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.raftctl.cli.learn;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
@@ -18,6 +17,7 @@ import io.raftctl.lab.learn.Story;
 import io.raftctl.lab.page.StoryPage;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

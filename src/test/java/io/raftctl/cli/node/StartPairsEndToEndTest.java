@@ -1,6 +1,5 @@
 package io.raftctl.cli.node;
 
-import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
@@ -10,6 +9,7 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.raftctl.cli.simulate;
 
-import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
@@ -11,6 +10,7 @@ import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Soak;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;

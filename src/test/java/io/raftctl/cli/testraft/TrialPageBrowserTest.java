@@ -1,6 +1,5 @@
 package io.raftctl.cli.testraft;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
@@ -11,6 +10,7 @@ import io.raftctl.lab.testraft.sample.Bug;
 import io.raftctl.lab.testraft.sample.SimulatedPrograms;
 import io.raftctl.lab.testraft.wire.Step;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.raftctl.cli.torture;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
@@ -17,6 +16,7 @@ import io.raftctl.lab.torture.count.Tally;
 import io.raftctl.lab.torture.nemesis.Fault;
 import io.raftctl.lab.torture.workload.Workload;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.status.Observation;
@@ -12,6 +11,7 @@ import io.raftctl.client.stream.StreamClient;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

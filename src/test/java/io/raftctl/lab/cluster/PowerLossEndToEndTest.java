@@ -1,6 +1,5 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.testing.Soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -19,6 +18,7 @@ import io.raftctl.testing.CuttableDisk;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.NeedsRoot;
+import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,5 @@
 package io.raftctl.lab.scenario;
 
-import io.raftctl.testing.Soak;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +17,7 @@ import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
 package io.raftctl.lab.testraft;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.testraft.Trial.Result;
@@ -16,6 +15,7 @@ import io.raftctl.lab.testraft.sample.Trait;
 import io.raftctl.lab.testraft.wire.FieldNames;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.Depth;
+import io.raftctl.testing.LongRun;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;

@@ -1,6 +1,5 @@
 package io.raftctl.server.etcd;
 
-import io.raftctl.testing.LongRun;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +31,7 @@ import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.server.Requests;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.RawHttp2;
 import io.raftctl.testing.Slow;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.raftctl.server.etcd;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +26,7 @@ import io.raftctl.proto.etcd.ResignRequest;
 import io.raftctl.proto.etcd.UnlockRequest;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
+import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.raftctl.server.etcd;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -13,6 +12,7 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.RawHttp2;
 import io.raftctl.testing.Slow;
 import java.net.Socket;

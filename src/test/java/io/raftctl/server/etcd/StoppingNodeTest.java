@@ -1,6 +1,5 @@
 package io.raftctl.server.etcd;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +8,7 @@ import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.raftctl.server.grpc;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +28,7 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.grpc.PeerChannels.NoAnswerException;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.io.InputStream;

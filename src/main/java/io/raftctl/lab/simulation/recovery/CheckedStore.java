@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.recovery;
 
-import java.util.function.Supplier;
 import io.raftctl.api.EtcdError;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.Violation;
@@ -26,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

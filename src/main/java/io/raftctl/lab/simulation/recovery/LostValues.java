@@ -1,22 +1,22 @@
 package io.raftctl.lab.simulation.recovery;
 
-import java.io.IOException;
-import io.raftctl.store.keyspace.KeySpace;
-import java.util.Map;
-import io.raftctl.node.snapshot.SalvagedState;
-import io.raftctl.storage.offline.Survivor;
-import java.util.TreeMap;
-import java.io.UncheckedIOException;
-import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
+import io.raftctl.node.snapshot.SalvagedState;
+import io.raftctl.storage.offline.Survivor;
 import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 

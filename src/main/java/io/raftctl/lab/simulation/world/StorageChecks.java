@@ -1,18 +1,19 @@
 package io.raftctl.lab.simulation.world;
 
-import java.io.IOException;
-import java.util.List;
 import io.raftctl.lab.simulation.coverage.Mark;
-import io.raftctl.raft.NodeId;
-import io.raftctl.node.NodeLoop;
-import io.raftctl.raft.Raft;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.node.NodeLoop;
+import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
-import io.raftctl.node.values.ValueStore;
-import io.raftctl.lab.simulation.invariants.Violation;
+import java.io.IOException;
+import java.util.List;
+
 /// Follows the snapshots, repairs and value files of one [NodeRun], for the invariants and the
 /// coverage.
 final class StorageChecks {

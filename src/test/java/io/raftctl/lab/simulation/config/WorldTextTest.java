@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.config;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.storage.LogOptions;
+import io.raftctl.testing.LongRun;
 import java.util.EnumSet;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.script;
 
-import io.raftctl.testing.LongRun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.raftctl.lab.simulation.PlayedSeed;
 import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.world;
 
-import io.raftctl.testing.Soak;
 import static io.raftctl.lab.simulation.world.MixedDirectories.SECOND;
 import static io.raftctl.lab.simulation.world.MixedDirectories.await;
 import static io.raftctl.lab.simulation.world.MixedDirectories.read;
@@ -13,6 +12,7 @@ import io.raftctl.lab.simulation.world.MixedDirectories.Directory;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.EntryId;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Soak;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
