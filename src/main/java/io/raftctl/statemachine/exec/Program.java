@@ -35,6 +35,8 @@ final class Program implements AutoCloseable {
 
   private static final long END_MILLIS_MAX = 1_000;
 
+  private static final long ENDING_MILLIS_MAX = 100;
+
   /// The longest time from the start until the program is ready for its first command. After that,
   /// it gets the command anyway: a program whose threads never rest does not look ready.
   private static final long START_NANOS_MAX = 60_000_000_000L;
@@ -122,7 +124,7 @@ final class Program implements AutoCloseable {
     for (int turn = 0; !ready && System.nanoTime() - startedNanos < nanosMax; turn++) {
       boolean ended = !process.isAlive() || closed;
       Activity now = activity(startedNanos);
-      if (ended) {
+      if (ended || (!continues(now) && now != Activity.READS && endsSoon())) {
         throw new ProgramEndedException(howItEnded());
       }
       if (continues(now)) {
@@ -197,6 +199,16 @@ final class Program implements AutoCloseable {
   /// Whether a program with this activity goes on without a new command.
   private static boolean continues(Activity now) {
     return now == Activity.BUSY || now == Activity.SLEEPS;
+  }
+
+  /// A process that is just ending looks like one that waits, until Java has learned of its end.
+  private boolean endsSoon() {
+    try {
+      return process.waitFor(ENDING_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /// Whether the answer is complete.
