@@ -116,13 +116,16 @@ class SimulationTest {
 
   @Test
   void storeRecoversFromFullDisksAndLostValues() {
-    long seed =
+
+    // A world gets these faults only if its members agree, and all of them write checkpoints.
+    Coverage reached =
         LongStream.rangeClosed(1, SEARCHED)
             .filter(SimulationTest::hasThreeNodesToScale)
+            .mapToObj(seed -> run(seed).coverage)
+            .filter(it -> it.count(Mark.FULL_DISK_FREED) > 0)
             .findFirst()
             .orElseThrow();
-    Coverage reached = run(seed).coverage;
-    assertThat(List.of(Mark.FULL_DISK_FREED, Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED))
+    assertThat(List.of(Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED))
         .allMatch(mark -> reached.count(mark) > 0);
   }
 
