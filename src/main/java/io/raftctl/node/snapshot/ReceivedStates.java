@@ -42,6 +42,9 @@ public final class ReceivedStates {
   /// The time in which cleaning, or the operator, can make room for a snapshot: 7.5 s by default.
   private static final int NO_ROOM_TICKS = 500;
 
+  /// After this time without a refused part, the wait for room begins anew.
+  private static final int REFUSAL_GAP_TICKS = 2000;
+
   private final SnapshotStore store;
   private final SessionMachine machine;
   private final ValueStore values;
@@ -146,7 +149,7 @@ public final class ReceivedStates {
     if (chunk == null) {
       return false;
     }
-    if (lastRefusalTick < ticks - 4 * NO_ROOM_TICKS) {
+    if (lastRefusalTick < ticks - REFUSAL_GAP_TICKS) {
       firstRefusalTick = ticks;
     }
     lastRefusalTick = ticks;

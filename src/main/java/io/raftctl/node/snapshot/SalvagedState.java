@@ -4,6 +4,7 @@ import io.raftctl.node.InlineApplier;
 import io.raftctl.node.PendingRequests;
 import io.raftctl.node.values.LoggedValues;
 import io.raftctl.node.values.LostValue;
+import io.raftctl.node.values.ReferringInput;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.StateInput;
 import io.raftctl.statemachine.Values;
@@ -89,14 +90,7 @@ public final class SalvagedState implements Closeable {
   }
 
   private StateInput referring(InputStream section) {
-    CheckpointInput checkpoint = new CheckpointInput(section);
-    return new StateInput(checkpoint) {
-      @Override
-      public @Nullable LargeValue readLarge(int length) throws IOException {
-        ValuePlace place = length == 0 ? null : checkpoint.nextPlace();
-        return place == null ? null : new StoredValue(place);
-      }
-    };
+    return new ReferringInput(new CheckpointInput(section), StoredValue::new);
   }
 
   private void findCopies(KeySpace keys, Survivor survivor) throws IOException {

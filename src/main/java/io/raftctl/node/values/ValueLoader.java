@@ -55,26 +55,17 @@ public final class ValueLoader {
     StateMachine.State state =
         machine.readMachine(
             reader.isCheckpoint()
-                ? referring(new CheckpointInput(section))
+                ? new ReferringInput(new CheckpointInput(section), this::valueAt)
                 : containing(reader, section));
     batch.write();
     writer.completeFile();
     return state;
   }
 
-  private StateInput referring(CheckpointInput checkpoint) {
-    return new StateInput(checkpoint) {
-      @Override
-      public @Nullable LargeValue readLarge(int length) throws IOException {
-        ValuePlace place = length == 0 ? null : checkpoint.nextPlace();
-        if (place == null) {
-          return null;
-        }
-        DiskValue value = new DiskValue(store, place);
-        store.loaded(value, true);
-        return value;
-      }
-    };
+  private LargeValue valueAt(ValuePlace place) {
+    DiskValue value = new DiskValue(store, place);
+    store.loaded(value, true);
+    return value;
   }
 
   private StateInput containing(SnapshotReader reader, InputStream section) {

@@ -258,11 +258,11 @@ public final class Progress {
   }
 
   /// @param isShort whether the peer reports a full disk
-  public void roundAnswered(long answered, boolean isShort, boolean hasLogSpace) {
+  public void roundAnswered(long answered, boolean isShort, boolean takesDeletions) {
     if (answered >= round) {
       round = answered;
       shortOfRoom = isShort;
-      takesDeletions = hasLogSpace;
+      this.takesDeletions = takesDeletions;
     }
     onPromise();
   }
