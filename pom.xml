@@ -1032,6 +1032,8 @@
               <parseSurefireConfig>false</parseSurefireConfig>
               <excludedGroups>end-to-end,cpu-bound,long</excludedGroups>
               <excludedMethods>toString</excludedMethods>
+              <!-- Without it, a run in which no test starts would pass. -->
+              <coverageThreshold>1</coverageThreshold>
               <threads>2</threads>
               <timeoutConstant>1500</timeoutConstant>
               <outputFormats>HTML,CSV</outputFormats>
