@@ -26,30 +26,33 @@ import io.raftctl.store.request.Request;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state after the last entry of a [Survivor] whose checkpoint has corrupt values.
 ///
 /// A value is taken from the log if that has a copy. Otherwise, zeros stand for it while the log is
 /// applied. A command that compares the value with an equal one contains a copy, so each test for
-/// equality keeps its result. At the end, the keys that still have such a value are deleted, and
-/// the history is dropped if it has one.
+/// equality keeps its result. Other comparisons may not, and are reported. At the end, the keys
+/// that still have such a value are deleted, and the history is dropped if it has one.
 public final class SalvagedState implements Closeable {
   private final ValueReader files;
   private final AppliedState state;
   private final SortedSet<Bytes> lostKeys = new TreeSet<>();
+  private final List<Long> uncertainEntries = new ArrayList<>();
   private boolean losesHistory;
 
   public SalvagedState(Survivor survivor) throws IOException {
     files = new ValueReader(survivor.disk());
-    SessionMachine machine =
-        new SessionMachine(new KeyValueStore(), new SessionTable(SessionLimits.DEFAULT));
+    KeyValueStore store = new KeyValueStore();
+    SessionMachine machine = new SessionMachine(store, new SessionTable(SessionLimits.DEFAULT));
     AppliedState checkpoint =
         survivor.load(
             reader ->
@@ -61,6 +64,9 @@ public final class SalvagedState implements Closeable {
     applier.restore(checkpoint);
     survivor.entries(
         entry -> {
+          if (dependsOnLostValue(LoggedValues.requestOf(entry), (KeySpace) store.state())) {
+            uncertainEntries.add(entry.index());
+          }
           applier.apply(List.of(entry));
           while (applier.more()) {
             applier.apply(List.of());
@@ -87,6 +93,30 @@ public final class SalvagedState implements Closeable {
   /// Whether the state has no old revisions. That is always so if a key is lost.
   public boolean losesHistory() {
     return losesHistory;
+  }
+
+  /// The indexes of transactions that may have taken the wrong branch.
+  public List<Long> uncertainEntries() {
+    return uncertainEntries;
+  }
+
+  private static boolean dependsOnLostValue(@Nullable Request request, KeySpace keys) {
+    return request instanceof Request.Txn txn
+        && (txn.compares().stream().anyMatch(compare -> isUncertain(compare, keys))
+            || Stream.concat(txn.success().stream(), txn.failure().stream())
+                .anyMatch(nested -> dependsOnLostValue(nested, keys)));
+  }
+
+  private static boolean isUncertain(Request.Compare compare, KeySpace keys) {
+    boolean testsEquality =
+        compare.relation() == Request.Relation.EQUAL
+            || compare.relation() == Request.Relation.NOT_EQUAL;
+    // Copies are found only for the first key of a range.
+    return compare.target() == Request.Target.VALUE
+        && keys.pairs(compare.keys()).stream()
+            .anyMatch(
+                pair ->
+                    isLost(pair) && !(testsEquality && pair.key().equals(compare.keys().start())));
   }
 
   private StateInput referring(InputStream section) {

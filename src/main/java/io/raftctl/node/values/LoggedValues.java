@@ -29,14 +29,17 @@ public final class LoggedValues {
 
   /// @return whether values are still missing
   public boolean search(Entry entry) {
+    searchIn(requestOf(entry));
+    return !wanted.isEmpty();
+  }
+
+  /// The store's request in an entry; null if it has none.
+  public static @Nullable Request requestOf(Entry entry) {
     byte[] command =
         entry.kind() == Entry.Kind.COMMAND
             ? CommandEnvelope.decode(entry.data()).machineCommand()
             : null;
-    if (command != null) {
-      searchIn(KeyValueStore.requestOf(command));
-    }
-    return !wanted.isEmpty();
+    return command == null ? null : KeyValueStore.requestOf(command);
   }
 
   private void searchIn(@Nullable Request request) {

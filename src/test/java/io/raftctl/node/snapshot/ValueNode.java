@@ -11,6 +11,7 @@ import io.raftctl.node.values.ValueOptions;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
+import io.raftctl.raft.HardState;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
@@ -67,12 +68,13 @@ final class ValueNode {
 
   private final Deque<Runnable> background = new ArrayDeque<>();
   private final List<Message> sent = new ArrayList<>();
+  private final LogStore log;
   private boolean isWoken;
 
   /// Starts from the disk.
   ValueNode(SimulatedDisk disk, ValueOptions options) {
     this.disk = disk;
-    LogStore log = DataDirectory.open(disk, "test", SELF, 7, new LogOptions(2048, Runnable::run));
+    log = DataDirectory.open(disk, "test", SELF, 7, new LogOptions(2048, Runnable::run));
     store = SnapshotStore.open(disk, "test");
     values =
         new ValueStore(
@@ -127,10 +129,24 @@ final class ValueNode {
 
   /// Takes one turn with a committed request, and runs no background work.
   void hand(Request request) {
-    RequestId id = new RequestId(1, index() + 1);
-    byte[] data =
-        CommandEnvelope.encode(new SessionCommand.Plain(id, RequestFormat.encode(request)));
-    commit(Entry.Kind.COMMAND, data);
+    applier.apply(List.of(entry(index() + 1, request)));
+  }
+
+  private static Entry entry(long index, Request request) {
+    var command = new SessionCommand.Plain(new RequestId(1, index), RequestFormat.encode(request));
+    return new Entry(new EntryId(1, index), Entry.Kind.COMMAND, CommandEnvelope.encode(command));
+  }
+
+  /// Replaces the log by requests that follow the state, and does not apply them.
+  void writeLog(Request... requests) {
+    log.write(new HardState(1, null), List.of());
+    log.sync();
+    log.startAfter(applier.applied());
+    long last = index();
+    for (Request request : requests) {
+      log.write(null, List.of(entry(++last, request)));
+    }
+    log.sync();
   }
 
   private void commit(Entry.Kind kind, byte[] data) {
