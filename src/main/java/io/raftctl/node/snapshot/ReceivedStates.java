@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// Hands the states of received snapshots to the applier.
@@ -38,12 +37,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReceivedStates {
   /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 50;
-
-  /// The time in which cleaning, or the operator, can make room for a snapshot: 7.5 s by default.
-  private static final int NO_ROOM_TICKS = 500;
-
-  /// After this time without a refused part, the wait for room begins anew.
-  private static final int REFUSAL_GAP_TICKS = 2000;
 
   private final SnapshotStore store;
   private final SessionMachine machine;
@@ -67,11 +60,7 @@ public final class ReceivedStates {
   /// The last applied entry of a state that needs a lost value; negative if there is none.
   private final AtomicLong stuckAfter = new AtomicLong(-1);
 
-  /// The last part for which the disk had no space, until the next turn.
-  private final AtomicReference<@Nullable SnapshotChunk> refused = new AtomicReference<>();
-
-  private long firstRefusalTick;
-  private long lastRefusalTick = Long.MIN_VALUE;
+  private final RefusedChunks refused = new RefusedChunks();
 
   private volatile boolean isAbandoned;
 
@@ -117,20 +106,20 @@ public final class ReceivedStates {
 
   /// The thread that receives calls this if the disk is full.
   void noRoomFor(SnapshotChunk chunk) {
-    refused.set(chunk);
+    refused.add(chunk);
   }
 
   /// Called before each turn.
   ///
   /// @return the input for the core if the state is abandoned now; otherwise null
   public Input.@Nullable StateLost abandonStateIfDue(Applier applier) {
-    if (stuckAfter.get() < 0 && refused.get() == null) {
+    if (stuckAfter.get() < 0 && refused.isEmpty()) {
       return null;
     }
     long arrived = arrivals.get();
     long applied = applier.applied().index();
     boolean isStuck = stuckAfter.getAndSet(-1) == applied && applier.isWaiting() && !isAbandoned;
-    boolean isInTheWay = isInTheWay(refused.getAndSet(null), applied);
+    boolean isInTheWay = isInTheWay(refused.takeOverdue(ticks), applied);
     if (!(isStuck || isInTheWay) || awaited != null || !received.isEmpty()) {
       return null;
     }
@@ -138,7 +127,7 @@ public final class ReceivedStates {
     if (isInTheWay) {
       applier.discardState();
       saver.removeDiscardedState(() -> arrivals.get() == arrived ? Long.MAX_VALUE : 0, () -> {});
-      firstRefusalTick = ticks;
+      refused.restartWait(ticks);
     } else {
       applier.awaitSnapshot();
     }
@@ -146,14 +135,7 @@ public final class ReceivedStates {
   }
 
   private boolean isInTheWay(@Nullable SnapshotChunk chunk, long applied) {
-    if (chunk == null) {
-      return false;
-    }
-    if (lastRefusalTick < ticks - REFUSAL_GAP_TICKS) {
-      firstRefusalTick = ticks;
-    }
-    lastRefusalTick = ticks;
-    return ticks - firstRefusalTick >= NO_ROOM_TICKS
+    return chunk != null
         && chunk.snapshot().last().index() > applied
         && saver.isStateInTheWay(chunk.snapshot().bytes() - chunk.position());
   }
