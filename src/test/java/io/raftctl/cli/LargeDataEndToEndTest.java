@@ -158,6 +158,8 @@ class LargeDataEndToEndTest {
         Files.readString(folder.resolve("1.ready")).replaceAll("(?s).*http (.*?),.*", "$1");
     assertThat(Requests.get(Address.parse(operators), "/readyz").body())
         .contains("1 value is corrupt");
+    assertThat(Requests.get(Address.parse(addresses.getFirst()), "/readyz").body())
+        .contains("[-]data_corruption");
     shell.assertOk("OK\n", "put", "later", "v");
     only.destroyForcibly().waitFor();
     Files.move(folder.resolve("data-1"), folder.resolve("old"));

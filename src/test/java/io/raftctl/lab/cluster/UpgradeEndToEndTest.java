@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.TokenList;
@@ -24,6 +25,9 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
+import io.raftctl.server.Requests;
+import io.raftctl.storage.ReserveFile;
+import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Depth;
@@ -39,6 +43,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +173,39 @@ class UpgradeEndToEndTest {
       Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
       assertThat(Files.readString(last.log())).contains("upgrade this node");
     }
+  }
+
+  @Test
+  void lostValuesAreRepairedFromNodesOfRelease05() throws Exception {
+    upgraded.add("3");
+    start(ReleasedJar.RELEASE_0_5);
+    putAtEachNode();
+    NodeProcess node = cluster.nodes().getLast();
+    Path data = node.description().data();
+    // The log keeps only the last of its files, so the first values are no longer in it.
+    for (int key = 1000; key < 1040; key++) {
+      var _ =
+          post(node, "/v3/kv/put", Map.of("key", "" + key, "value", ("" + key).repeat(200_000)));
+    }
+    var _ = post(node, "/v3/maintenance/defragment", Map.of());
+    Await.until("the log lacks the value", () -> !Files.exists(data.resolve("log-00000001")));
+    Await.until("the node has a reserve", () -> Files.exists(data.resolve(ReserveFile.NAME)));
+    cluster.stop(node);
+    Files.delete(data.resolve(ValueFiles.name(1)));
+
+    cluster.start(node);
+
+    Await.until("the values are repaired", () -> Files.readString(node.log()).contains("repaired"));
+    Await.until(
+        "no value is corrupt",
+        () -> Requests.get(Address.parse(node.address()), "/readyz").statusCode() == 200);
+    assertThat(
+            post(node, "/v3/kv/range", Map.of("key", "1000"))
+                .getArray("kvs")
+                .getObject(0)
+                .getString("value"))
+        .isEqualTo("1000".repeat(200_000));
+    assertThat(startsWithOldRelease(node)).as("the old release accepts the reserve").isTrue();
   }
 
   /// Old nodes forward to a new leader, or new nodes to an old one. The second put travels in a
