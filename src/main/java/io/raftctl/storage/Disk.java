@@ -59,6 +59,10 @@ public interface Disk {
       return false;
     }
 
+    /// Removes the bytes from `size` on, if there are any, and syncs the file. It needs no free
+    /// space.
+    void truncate(long size) throws IOException;
+
     /// Returns once all writes so far survive a crash. A failure is final. A second call could
     /// succeed although the operating system has dropped the data of the first.
     void sync() throws IOException;

@@ -470,6 +470,16 @@ public final class FileDisk implements Disk, AutoCloseable {
       return LocalFiles.allocateZeros(path, bytes);
     }
 
+    @Override
+    public void truncate(long size) throws IOException {
+      try {
+        channel.truncate(size);
+      } catch (IOException e) {
+        throw named(path, e);
+      }
+      sync();
+    }
+
     /// Syncs the data and the size; other attributes of the file may be lost.
     @Override
     public void sync() throws IOException {

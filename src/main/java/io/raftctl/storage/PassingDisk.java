@@ -76,6 +76,11 @@ public abstract class PassingDisk implements Disk {
     }
 
     @Override
+    public void truncate(long size) throws IOException {
+      real.truncate(size);
+    }
+
+    @Override
     public void sync() throws IOException {
       real.sync();
     }

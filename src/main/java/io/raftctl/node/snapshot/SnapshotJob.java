@@ -142,6 +142,10 @@ final class SnapshotJob {
     Set<Integer> needed = new TreeSet<>(cleaned.needed());
     needed.addAll(store.valueFiles());
     values.files().keepOnly(needed, plan.round.number());
+    if (cleaned.lastOfShortened() != null) {
+      assert plan.freesSpace : "no older checkpoint may refer to the end of the file";
+      values.files().keepOnlyStart(cleaned.lastOfShortened(), plan.round.number());
+    }
     values.files().removeUnused();
     // A snapshot that was received meanwhile still needs its checkpoint.
     boolean isCurrent = allowsCheckpoint(state) && newest() == state.last().index();

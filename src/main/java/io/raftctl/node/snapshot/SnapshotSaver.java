@@ -201,7 +201,7 @@ public final class SnapshotSaver {
     if (isCheckpointWanted && !failed) {
       state.accept(now -> wanted |= now != null && SnapshotJob.allowsCheckpoint(now));
     }
-    if (!values.files().unused().isEmpty()) {
+    if (values.files().canFreeSpace()) {
       environment.saving().execute(this::removeUnusedValues); // Their last reader has ended.
     }
     boolean wasWatched = space.isWatched();

@@ -44,7 +44,7 @@ public final class CorruptValues {
   ///
   /// @param isAwaited false if the read was only a check
   UnreadableValueException failed(ValuePlace place, IOException cause, boolean isAwaited) {
-    if (!files.has(place.file())) {
+    if (!files.has(place)) {
       return new UnreadableValueException("a value was compacted while it was being read");
     }
     if (cause instanceof CorruptValueException corrupt) {

@@ -3,6 +3,7 @@ package io.raftctl.node.values;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,14 +13,17 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Frees the space of old values: it copies the remaining values of sparse files to other files, so
 /// that the sparse ones can be removed. For one thread.
 ///
 /// A file can be removed only after the next checkpoint. So one cleaning copies no more than its
-/// budget of free space, from the emptiest files first.
+/// budget of free space, from the emptiest files first. A received snapshot is one large file,
+/// whose values may never fit into a budget. Such a file is emptied from its end, and truncated.
 final class ValueCleaner {
   /// Each start of the node leaves a short file. Files below this part of the usual size are
   /// merged, once there are [#SHORT_FILES_MAX] of them.
@@ -69,20 +73,56 @@ final class ValueCleaner {
     candidates.sort(Comparator.comparingDouble(it -> (double) it.liveBytes / (it.bytes + 1)));
     SortedSet<Integer> wanted = choose(candidates, cleaning);
     wanted.addAll(toMerge(candidates));
+    candidates.removeIf(usage -> !wanted.contains(usage.file));
+
     SortedSet<Integer> emptied = new TreeSet<>();
+    List<Integer> tooLarge = new ArrayList<>();
     long bytesLeft = budgetBytes;
     for (Usage usage : candidates) {
-      if (wanted.contains(usage.file) && usage.liveBytes <= bytesLeft) {
+      if (usage.liveBytes <= bytesLeft) {
         emptied.add(usage.file);
         bytesLeft -= usage.liveBytes;
+      } else {
+        tooLarge.add(usage.file);
       }
     }
-    boolean isComplete = emptied.equals(wanted);
-    if (emptied.isEmpty()) {
-      return new ValueStore.Cleaned(new TreeSet<>(liveBytes.keySet()), isComplete);
+    if (candidates.isEmpty()) {
+      return new ValueStore.Cleaned(new TreeSet<>(liveBytes.keySet()), true, null);
     }
-    move(live.stream().filter(value -> emptied.contains(value.file())).toList());
-    return new ValueStore.Cleaned(new TreeSet<>(liveBytes(live).keySet()), isComplete);
+    move(inFileOrder(live, emptied::contains));
+    // After a usual snapshot, the previous checkpoint still needs the whole file.
+    ValuePlace last =
+        tooLarge.isEmpty() || cleaning == Cleaning.SPARSE
+            ? null
+            : emptyEnd(live, tooLarge.getFirst(), bytesLeft);
+    return new ValueStore.Cleaned(
+        new TreeSet<>(liveBytes(live).keySet()), tooLarge.isEmpty(), last);
+  }
+
+  /// @return the last value that remains in the file; null if none does
+  private @Nullable ValuePlace emptyEnd(List<DiskValue> live, int file, long budgetBytes) {
+    List<DiskValue> values = inFileOrder(live, number -> number == file);
+    int kept = values.size();
+    for (long bytesLeft = budgetBytes;
+        kept > 0 && values.get(kept - 1).length() <= bytesLeft;
+        kept--) {
+      bytesLeft -= values.get(kept - 1).length();
+    }
+    move(values.subList(kept, values.size()));
+    return values.reversed().stream()
+        .map(DiskValue::place)
+        .filter(place -> place.file() == file)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// The values of some files, in the order in which the operating system reads ahead.
+  private static List<DiskValue> inFileOrder(List<DiskValue> live, IntPredicate isChosen) {
+    return live.stream()
+        .filter(value -> isChosen.test(value.file()))
+        .distinct()
+        .sorted(Comparator.comparing(DiskValue::place))
+        .toList();
   }
 
   private static SortedMap<Integer, Long> liveBytes(List<DiskValue> live) {
@@ -125,11 +165,9 @@ final class ValueCleaner {
 
   private void move(List<DiskValue> values) {
     ValueBatch batch = new ValueBatch(writer, options);
-    // In the order of the files, so that the operating system reads ahead.
-    List<DiskValue> sorted =
-        values.stream().distinct().sorted(Comparator.comparing(DiskValue::place)).toList();
+
     try {
-      for (DiskValue value : sorted) {
+      for (DiskValue value : values) {
         addIfIntact(value, batch);
       }
       batch.write();

@@ -8,6 +8,7 @@ import io.raftctl.statemachine.Values;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -255,7 +256,9 @@ public final class ValueStore implements Values, AutoCloseable {
 
   /// @param needed the files that have values of the state after a cleaning
   /// @param isComplete whether the free space was enough for all chosen files
-  public record Cleaned(SortedSet<Integer> needed, boolean isComplete) {}
+  /// @param lastOfShortened the last remaining value of a file whose end was emptied, or null
+  public record Cleaned(
+      SortedSet<Integer> needed, boolean isComplete, @Nullable ValuePlace lastOfShortened) {}
 
   /// Moves the values of a state out of sparse files. It waits for the disk, and only the thread
   /// that saves snapshots calls it.

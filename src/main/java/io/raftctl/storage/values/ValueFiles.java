@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 ///   that the state of this round lacks.
 /// - Neither the state of this round nor a checkpoint on the disk has a value in it.
 /// - No reader of an earlier state has [pinned][#pin] it.
+///
+/// The same conditions apply to the end of a file that is [truncated][#keepOnlyStart].
 public final class ValueFiles implements AutoCloseable {
   private static final Pattern NAME = Pattern.compile("values-([0-9]{8,9})");
   private static final long NEVER = Long.MAX_VALUE;
@@ -49,6 +51,7 @@ public final class ValueFiles implements AutoCloseable {
 
   private int lastNumber;
   private long round;
+  private long totalBytes;
 
   private static final class Usage {
     long bytes;
@@ -56,6 +59,11 @@ public final class ValueFiles implements AutoCloseable {
 
     /// The first round whose state and checkpoints did not need the file.
     long unusedRound = NEVER;
+
+    /// No state or checkpoint from `shortenedRound` on has a value beyond this length.
+    long neededBytes = Long.MAX_VALUE;
+
+    long shortenedRound = NEVER;
   }
 
   /// Keeps the files of the current state, and of later ones, until it is closed.
@@ -82,9 +90,9 @@ public final class ValueFiles implements AutoCloseable {
       kept = narrowed == null ? null : narrowed.get();
     }
 
-    private boolean keeps(int file, Usage usage) {
+    private boolean keeps(int file, long unusedRound) {
       Set<Integer> only = kept;
-      return pinnedRound < usage.unusedRound && (only == null || only.contains(file));
+      return pinnedRound < unusedRound && (only == null || only.contains(file));
     }
 
     /// Repeating it is safe.
@@ -145,8 +153,13 @@ public final class ValueFiles implements AutoCloseable {
   /// States that a file exists, and has at least this size.
   public synchronized void grown(int number, long bytes) {
     Usage usage = files.computeIfAbsent(number, _ -> new Usage());
-    usage.bytes = Math.max(usage.bytes, bytes);
+    resize(usage, Math.max(usage.bytes, bytes));
     lastNumber = Math.max(lastNumber, number);
+  }
+
+  private synchronized void resize(Usage usage, long bytes) {
+    totalBytes += bytes - usage.bytes;
+    usage.bytes = bytes;
   }
 
   /// States that a file gets no more values, and that none of its values will enter the state
@@ -177,14 +190,15 @@ public final class ValueFiles implements AutoCloseable {
     return sizes;
   }
 
-  /// False once the file has been removed, because it had only old values.
-  public synchronized boolean has(int number) {
-    return files.containsKey(number);
+  /// False once this part of the file has been freed, because it had only old values.
+  public synchronized boolean has(ValuePlace place) {
+    Usage usage = files.get(place.file());
+    return usage != null && place.offset() < usage.neededBytes;
   }
 
   /// The size of all files.
   public synchronized long bytes() {
-    return files.values().stream().mapToLong(usage -> usage.bytes).sum();
+    return totalBytes;
   }
 
   public synchronized Pin pin() {
@@ -217,18 +231,68 @@ public final class ValueFiles implements AutoCloseable {
         });
   }
 
+  /// Marks the end of a file for [#removeUnused].
+  ///
+  /// @param last the file's last value that the state of this round, or any checkpoint, has
+  public void keepOnlyStart(ValuePlace last, long round) {
+    synchronized (changing) {
+      markEndUnused(last, round);
+    }
+  }
+
+  private synchronized void markEndUnused(ValuePlace last, long round) {
+    Usage usage = files.get(last.file());
+    if (usage != null) {
+      usage.neededBytes = last.end();
+      usage.shortenedRound = round;
+    }
+  }
+
+  /// Whether [#removeUnused] would free space now.
+  public boolean canFreeSpace() {
+    return !unused().isEmpty() || !withUnusedEnd().isEmpty();
+  }
+
   /// The files that [#removeUnused] would remove now.
   public synchronized List<Integer> unused() {
 
     return files.entrySet().stream()
-        .filter(file -> file.getValue().unusedRound <= round)
-        .filter(file -> pins.stream().noneMatch(pin -> pin.keeps(file.getKey(), file.getValue())))
+        .filter(file -> isFree(file.getKey(), file.getValue().unusedRound))
         .map(Map.Entry::getKey)
         .toList();
   }
 
+  private synchronized SortedMap<Integer, Usage> withUnusedEnd() {
+    SortedMap<Integer, Usage> found = new TreeMap<>();
+    files.forEach(
+        (number, usage) -> {
+          if (usage.neededBytes < usage.bytes && isFree(number, usage.shortenedRound)) {
+            found.put(number, usage);
+          }
+        });
+    return found;
+  }
+
+  private boolean isFree(int file, long unusedRound) {
+    return unusedRound <= round && pins.stream().noneMatch(pin -> pin.keeps(file, unusedRound));
+  }
+
   public void removeUnused() throws IOException {
-    remove(unused());
+    synchronized (changing) {
+      remove(unused());
+      for (Map.Entry<Integer, Usage> shortened : withUnusedEnd().entrySet()) {
+        truncate(shortened.getKey(), shortened.getValue());
+      }
+    }
+  }
+
+  private void truncate(int number, Usage usage) throws IOException {
+    if (disk.list().contains(name(number))) {
+      try (Disk.File file = disk.open(name(number))) {
+        file.truncate(usage.neededBytes);
+      }
+    }
+    resize(usage, usage.neededBytes);
   }
 
   /// Removes files that no state and no checkpoint refers to. A crash may bring them back.
@@ -240,7 +304,8 @@ public final class ValueFiles implements AutoCloseable {
       List<String> existing = disk.list();
       for (int number : numbers) {
         synchronized (this) {
-          files.remove(number);
+          Usage removed = files.remove(number);
+          totalBytes -= removed == null ? 0 : removed.bytes;
         }
         if (existing.contains(name(number))) {
           disk.remove(name(number));
@@ -256,7 +321,7 @@ public final class ValueFiles implements AutoCloseable {
     assert place.matches(value) : "only the lost value belongs at " + place;
     String name = name(place.file());
     synchronized (changing) {
-      if (!has(place.file())) {
+      if (!has(place)) {
         return;
       }
       Disk.File file = repairing.get(place.file());

@@ -23,9 +23,14 @@ public record ValuePlace(int file, int offset, int length, int checksum)
     return value.length == length && checksumOf(value) == checksum;
   }
 
+  /// The offset of the first byte after the value.
+  long end() {
+    return (long) offset + length;
+  }
+
   /// Whether this value begins where another one ends.
   boolean follows(ValuePlace other) {
-    return file == other.file && offset == (long) other.offset + other.length;
+    return file == other.file && offset == other.end();
   }
 
   @Override

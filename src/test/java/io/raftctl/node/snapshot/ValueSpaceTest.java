@@ -1,10 +1,14 @@
 package io.raftctl.node.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -94,5 +98,68 @@ class ValueSpaceTest {
       old.write(read);
       assertThat(read.toByteArray()).isEqualTo(expected);
     }
+  }
+
+  @Test
+  void receivedSnapshotIsCleanedWithSpaceForOnlyAFewFiles() {
+    ValueNode follower = followerWithLittleSpace();
+    byte[] state = follower.state();
+
+    assertThat(follower.defragment()).isCompleted();
+
+    assertThat(follower.valueBytes())
+        .isEqualTo(follower.space().largeBytes())
+        .isEqualTo(follower.values.files().bytes());
+    follower.disk.crash();
+    assertThat(new ValueNode(follower.disk, ValueNode.OPTIONS).state()).isEqualTo(state);
+  }
+
+  @Test
+  void readerKeepsTheEndOfAReceivedSnapshot() {
+    ValueNode follower = followerWithLittleSpace();
+    KeyValue last = follower.get("k99");
+    try (ValueFiles.Pin _ = follower.values.files().pin()) {
+      deleteForGood(follower, "k9");
+      assertThat(follower.defragment()).isCompleted();
+      assertThat(last.value()).isEqualTo(ValueNode.value(1099));
+    }
+
+    follower.pass();
+
+    assertThatThrownBy(last::value).hasMessageContaining("compacted");
+    assertThat(follower.values.corrupt().count()).isZero();
+  }
+
+  @Test
+  void crashWhileAReceivedSnapshotIsCleanedLosesNoValue() {
+    ValueNode whole = followerWithLittleSpace();
+    long before = whole.disk.operations();
+    assertThat(whole.defragment()).isCompleted();
+
+    for (long operation = 1; operation <= whole.disk.operations() - before; operation++) {
+      ValueNode follower = followerWithLittleSpace();
+      follower.disk.crashAfter(operation);
+      assertThatThrownBy(follower::defragment).isInstanceOf(SimulatedDisk.SimulatedCrash.class);
+      follower.disk.crash();
+      assertThat(new ValueNode(follower.disk, ValueNode.OPTIONS).state())
+          .as("operation %d", operation)
+          .isIn(node.state(), whole.state());
+    }
+  }
+
+  /// Its values are in one file, and those near the start of it are deleted.
+  private ValueNode followerWithLittleSpace() {
+    ValueNode follower = ValueNode.fresh();
+    follower.receive(node.send(100_000));
+    assertThat(follower.files("values-")).hasSize(1);
+    deleteForGood(follower, "k1");
+    follower.disk.limit(follower.disk.used() + follower.store.fileBytes(follower.newest()) + 4_000);
+    return follower;
+  }
+
+  private static void deleteForGood(ValueNode node, String prefix) {
+    node.apply(new Request.DeleteRange(KeyRange.prefix(Bytes.of(prefix)), false));
+    node.apply(Request.Put.of(Bytes.of("small"), Bytes.of("1")));
+    node.compact();
   }
 }

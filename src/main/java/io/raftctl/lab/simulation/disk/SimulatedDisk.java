@@ -455,6 +455,12 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public void truncate(long size) throws IOException {
+      sync();
+      content.become(Arrays.copyOf(content.bytes(), (int) Math.min(size, content.size())));
+    }
+
+    @Override
     public void sync() throws IOException {
       requireAlive();
       try {
