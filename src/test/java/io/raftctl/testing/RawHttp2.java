@@ -19,6 +19,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,9 +55,26 @@ public final class RawHttp2 implements AutoCloseable {
   }
 
   public void send(byte type, int flags, int stream, byte[] content) throws IOException {
+    socket.getOutputStream().write(frame(type, flags, stream, content));
+  }
+
+  /// Sends them in one write, because the server may close the connection after any of them.
+  public void sendPings(int count) throws IOException {
+    ByteArrayOutputStream pings = new ByteArrayOutputStream();
+    for (int ping = 0; ping < count; ping++) {
+      pings.writeBytes(frame(Http2FrameTypes.PING, 0, 0, new byte[8]));
+    }
+    pings.writeTo(socket.getOutputStream());
+  }
+
+  private static byte[] frame(byte type, int flags, int stream, byte[] content) {
     ByteBuffer frame = ByteBuffer.allocate(9 + content.length);
-    frame.putInt(content.length << 8 | type).put((byte) flags).putInt(stream).put(content);
-    socket.getOutputStream().write(frame.array());
+    return frame
+        .putInt(content.length << 8 | type)
+        .put((byte) flags)
+        .putInt(stream)
+        .put(content)
+        .array();
   }
 
   /// Sends the headers of a call of gRPC, and returns its stream.
@@ -145,7 +163,7 @@ public final class RawHttp2 implements AutoCloseable {
   public List<Frame> readUpToPing() throws IOException, Http2Exception {
     List<Frame> frames = new ArrayList<>();
     for (int ping = 0; ping < 2; ping++) {
-      send(Http2FrameTypes.PING, 0, 0, new byte[8]);
+      sendPings(1);
       for (Frame frame = read(); frame.type != Http2FrameTypes.PING; frame = read()) {
         frames.add(frame);
       }

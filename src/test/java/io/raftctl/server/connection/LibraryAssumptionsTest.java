@@ -66,12 +66,10 @@ class LibraryAssumptionsTest {
           client.call(PUT, PutRequest.getDefaultInstance());
           assertThat(client.readStatus()).isEqualTo(Status.Code.OK);
         }
-        client.send(Http2FrameTypes.PING, 0, 0, new byte[8]);
+        client.sendPings(1);
       }
 
-      for (int ping = 0; ping < 4; ping++) {
-        client.send(Http2FrameTypes.PING, 0, 0, new byte[8]);
-      }
+      client.sendPings(4);
       RawHttp2.Frame last = client.read();
       while (last.type() == Http2FrameTypes.PING) {
         last = client.read();
