@@ -88,6 +88,62 @@ class DeferredLogTest {
   }
 
   @Test
+  void voteWithoutAnEntryIsWritten() {
+    log.write(new HardState(2, SELF), List.of());
+    log.write(null, List.of());
+
+    log.sync();
+
+    assertThat(stored.hardState()).isEqualTo(new HardState(2, SELF));
+  }
+
+  @Test
+  void termsAndVoteIncludeWritesThatStillWait() {
+    write(1, 1);
+    assertThat(log.hasUnwritten()).isTrue();
+    assertThat(log.terms().last()).isEqualTo(new EntryId(1, 1));
+    assertThat(log.hasUnwritten()).isFalse();
+    write(2, 2);
+    assertThat(log.hardState().term()).isEqualTo(2);
+  }
+
+  @Test
+  void snapshotReplacesWaitingEntriesButKeepsTheirVote() {
+    write(2, 1);
+
+    log.startAfter(new EntryId(2, 9));
+
+    assertThat(log.takesAtOnce(1)).as("before the new log has reserved space").isFalse();
+    log.sync();
+    assertThat(stored.last()).isEqualTo(new EntryId(2, 9));
+    assertThat(stored.hardState()).isEqualTo(new HardState(2, SELF));
+  }
+
+  @Test
+  void syncSurvivesAPowerLoss() throws IOException {
+    for (long index = 1; index <= 8; index++) {
+      write(1, index);
+      log.sync();
+      disk.crash();
+      open();
+      assertThat(stored.last().index()).isEqualTo(index);
+    }
+  }
+
+  @Test
+  void fullDiskIsReportedBeforeAWaitingEntryLacksSpace() {
+    disk.limit(disk.used());
+    long last = 0;
+    while (log.reserve(WriteLimits.NOTHING.andData(100_000)).takes(entry(1, last + 1, 100_000))) {
+      log.write(new HardState(1, SELF), List.of(entry(1, ++last, 100_000)));
+    }
+
+    log.sync();
+
+    assertThat(stored.last().index()).isEqualTo(last).isPositive();
+  }
+
+  @Test
   void closeLosesNoEntry() throws IOException {
     write(1, 1);
 

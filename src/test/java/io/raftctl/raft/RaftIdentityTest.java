@@ -57,6 +57,13 @@ class RaftIdentityTest {
     }
 
     @Test
+    void leaderOfAnEarlierReleaseCannotLeadALogWithAnIdentity() {
+      cluster.node(3).receive(new Message.Heartbeat(id(2), id(3), 9, 1, 0), 200);
+
+      assertThat(cluster.raft(3).term()).isEqualTo(1);
+    }
+
+    @Test
     void emptyNodeFollowsOnlyTheFirstOfTwoHistories() {
       CoreNode empty = CoreCluster.withIncarnations(3, 6).node(6);
       empty.receive(new Message.Heartbeat(id(1), id(6), 1, 1, 0), cluster.node(1));
@@ -135,6 +142,31 @@ class RaftIdentityTest {
           .receive(
               new Message.Heartbeat(id(1), id(2), 2, 9, index, term, incarnation), cluster.node(1));
       assertThat(cluster.raft(2).identity().isRolledBack()).isEqualTo(isProof);
+    }
+
+    @Test
+    void heartbeatForAnotherDirectoryIsNotAnswered() {
+      CoreNode two = cluster.node(2);
+
+      two.receive(new Message.Heartbeat(id(1), id(2), 2, 9, 2, 1, 199), cluster.node(1));
+
+      assertThat(two.takeSent()).isEmpty();
+      assertThat(two.raft().term()).isEqualTo(1);
+    }
+
+    /// The leader has compacted the entry, so the follower may have another one at its index.
+    @Test
+    void heartbeatWithoutTheTermOfItsEntryNeitherCommitsNorProvesOne() {
+      cluster.propose(1, "y");
+      cluster.deliver(to(2));
+
+      cluster
+          .node(2)
+          .receive(new Message.Heartbeat(id(1), id(2), 2, 9, 3, 0, 200), cluster.node(1));
+
+      assertThat(cluster.raft(2).last().index()).isEqualTo(3);
+      assertThat(cluster.raft(2).commitIndex()).isEqualTo(2);
+      assertThat(cluster.raft(2).identity().isRolledBack()).isFalse();
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.raft.kit.MemoryDisk;
+import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.log.RaftLog;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.testing.Await;
@@ -16,6 +17,7 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -150,5 +152,37 @@ class RaftLogTest {
 
   private static RaftLog logOf(String terms, long cacheBytesMax) {
     return new RaftLog(new MemoryDisk(HardState.INITIAL, log(terms)), cacheBytesMax);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2@1 3@2 5@3", "2, 3@2 5@3", "3, 4@2 5@3", "4, 5@3", "5, ''"})
+  void compactionKeepsTheTermsOfLaterEntries(long index, String starts) {
+    RaftLog log = logOf("1 1 2 2 3", 0);
+
+    log.compactTo(index);
+
+    assertThat(log.termStarts(9).stream().map(EntryId::toString).collect(Collectors.joining(" ")))
+        .isEqualTo(starts);
+    assertThat(log.last()).isEqualTo(at(5, 3));
+    assertThatThrownBy(() -> log.replaceFrom(index, List.of()))
+        .isInstanceOf(IndexOutOfBoundsException.class);
+  }
+
+  @Test
+  void readEndsBeforeACorruptEntry() {
+    MemoryDisk disk = new MemoryDisk(HardState.INITIAL, log("1:a 1:b 1:c"));
+    RaftLog log = new RaftLog(disk, 0);
+
+    var _ = log.lost(new DamagedEntry(at(2, 1), Entry.Kind.COMMAND, 1, 0));
+
+    assertThat(boxes(log.read(1, 3, 1000))).isEqualTo("1:a");
+  }
+
+  @Test
+  void entriesDifferByIdAndByData() {
+    assertThat(command(at(1, 1), "a"))
+        .isEqualTo(command(at(1, 1), "a"))
+        .isNotEqualTo(command(at(1, 1), "b"))
+        .isNotEqualTo(command(at(1, 2), "a"));
   }
 }

@@ -246,4 +246,18 @@ class RaftSnapshotTest {
     assertThat(cluster.raft(1).firstIndex()).isEqualTo(3);
     assertThat(cluster.raft(1).snapshotIndex()).isEqualTo(3);
   }
+
+  @Test
+  void followerThatAbandonsItsStateAppliesNothingUntilASnapshotArrives() {
+    CoreNode node = CoreNode.of(1, 3, "1:a 1:b 1:c");
+    node.receive(Shorthand.heartbeat(2, 1, 1, 1, 2));
+
+    node.step(new Input.StateLost(false));
+    node.receive(Shorthand.heartbeat(2, 1, 1, 2, 3));
+    node.receive(whole(1, "1:a"));
+    assertThat(node.applied).as("after an older snapshot").hasSize(2);
+
+    node.receive(whole(1, "1:a 1:b"));
+    assertThat(node.applied).isEqualTo(log("1:a 1:b 1:c"));
+  }
 }

@@ -84,4 +84,12 @@ class DurableIndexTest {
       assertThat(tested.index()).as("turn %s", turn).isEqualTo(prefix);
     }
   }
+
+  @Test
+  void syncOfEntriesThatASnapshotHasReplacedCountsForNothing() {
+    durable.written(1, 6, 9);
+    durable.startAfter(7);
+    durable.synced(1);
+    assertThat(durable.index()).isEqualTo(7);
+  }
 }
