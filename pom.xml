@@ -30,15 +30,15 @@
     <!-- The tags of the tests that are left out. The profiles `long` and `quick` change them. -->
     <without.long>long</without.long>
     <without.slow/>
-    <!-- These have a run of their own, unless -Dtest names a test. -->
-    <without.cpu-bound>cpu-bound</without.cpu-bound>
+    <!-- With the long tests, these have a run of their own, unless -Dtest names a test. -->
+    <without.cpu-bound/>
     <!-- With `full`, tests that try many cases try more. See the class Depth. -->
     <raftctl.depth>usual</raftctl.depth>
     <skipTests>false</skipTests>
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipITs>${skipTests}</skipITs>
     <skip.unit>${skipTests}</skip.unit>
-    <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
+    <skip.cpu-bound>true</skip.cpu-bound>
     <skip.without-bypass>true</skip.without-bypass>
     <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
@@ -46,7 +46,7 @@
     <jvm.tests>"${jvm.options}" -Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
     <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
          process, which may be one of a test. The number of the process decides on its ports. -->
-    <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
+    <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
 
     <generated>${project.build.directory}/generated-sources</generated>
     <raftctl.jar>${project.basedir}/dist/raftctl.jar</raftctl.jar>
@@ -524,7 +524,7 @@
               <skipTests>${skip.unit}</skipTests>
             </configuration>
           </execution>
-          <!-- Simulations and searches run long enough for C2. They share one process, and so its compiled code. -->
+          <!-- The long simulations and searches run long enough for C2. They share one process, and so its compiled code. -->
           <execution>
             <id>cpu-bound</id>
             <goals>
@@ -588,7 +588,7 @@
         </executions>
         <configuration>
           <includes>
-            <include>**/*Test.java</include>
+            <include>**/*EndToEndTest.java</include>
           </includes>
           <excludedGroups>!end-to-end,${without.long}</excludedGroups>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -606,6 +606,7 @@
           <systemPropertyVariables>
             <raftctl.jar>${raftctl.jar}</raftctl.jar>
             <raftctl.launcher>${raftctl.launcher}</raftctl.launcher>
+            <raftctl.excludedTag>${without.long}</raftctl.excludedTag>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -946,7 +947,7 @@
       </activation>
       <properties>
         <without.slow>slow</without.slow>
-        <skip.cpu-bound>true</skip.cpu-bound>
+        <without.cpu-bound>cpu-bound</without.cpu-bound>
       </properties>
     </profile>
 
@@ -955,6 +956,8 @@
       <id>long</id>
       <properties>
         <without.long>soak</without.long>
+        <without.cpu-bound>cpu-bound</without.cpu-bound>
+        <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
         <skip.without-bypass>${skip.unit}</skip.without-bypass>
       </properties>
     </profile>
@@ -970,6 +973,8 @@
       </activation>
       <properties>
         <without.long/>
+        <without.cpu-bound>cpu-bound</without.cpu-bound>
+        <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
       </properties>
     </profile>
 

@@ -45,15 +45,19 @@ class TidyTest {
         .contains("src/test/java/io/raftctl/architecture/TidyTest.java");
   }
 
-  /// The build chooses tests by their tags. Without its tag, a test would run before the jar
-  /// exists.
+  /// Without its tag, a test would run before the jar exists. Without its name, it would not run.
   @Test
-  void endToEndTestsHaveTheirTag() {
+  void endToEndTestsHaveTheirTagAndTheirName() {
+    List<String> tagged =
+        OURS.stream()
+            .filter(file -> file.text().lines().anyMatch(line -> line.strip().equals("@EndToEnd")))
+            .map(SourceFile::path)
+            .toList();
     assertThat(OURS)
         .extracting(SourceFile::path)
         .filteredOn(path -> path.startsWith("src/test/") && path.endsWith("EndToEndTest.java"))
         .isNotEmpty()
-        .allSatisfy(path -> assertThat(ROOT.resolve(path)).content().contains("\n@EndToEnd\n"));
+        .isEqualTo(tagged);
   }
 
   @ParameterizedTest

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// All tests share one running cluster. Each test has a copy of the data directories, as a power
 /// failure would leave them.
 @EndToEnd
+@LongRun
 class RecoveryEndToEndTest {
   @TempDir private static Path liveFolder;
   private static List<String> addresses;
@@ -270,7 +271,6 @@ class RecoveryEndToEndTest {
   /// Options such as `--file` write requests that only a store with revisions understands. The
   /// store has revisions from a configuration of the old cluster on.
   @Test
-  @LongRun
   void newClustersKeepRequestsThatNeedRevisions() throws Exception {
     String endpoint = addresses.get(3);
     shell.run("recover", "--from", "d/1", "--as", "7", "--data-dir", "one", "--cluster", "one");

@@ -3,6 +3,7 @@ package io.raftctl.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
@@ -371,6 +372,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
   /// A source tree without a jar, and a fake `mvn` that records each call and takes a moment.
   @Nested
+  @LongRun
   class WithoutTheJar {
     private Path calls;
 

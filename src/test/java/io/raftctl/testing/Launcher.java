@@ -99,7 +99,9 @@ public final class Launcher {
       if (!"off".equals(System.getenv("RAFTCTL_AOT"))) {
         // Otherwise the first command of a test would start the training, with the lowest priority.
         startTraining("command");
-        startTraining("command-tls");
+        if (!"long".equals(System.getProperty("raftctl.excludedTag"))) {
+          startTraining("command-tls"); // Only long tests use TLS.
+        }
         train("node");
         train("command");
       }

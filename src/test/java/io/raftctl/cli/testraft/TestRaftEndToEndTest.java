@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// `test-raft` with real processes.
 @EndToEnd
+@LongRun
 class TestRaftEndToEndTest {
   private static final String INIT =
       "read -r line; echo"
@@ -51,7 +52,6 @@ class TestRaftEndToEndTest {
   }
 
   @Test
-  @LongRun
   void rightRaftPassesAllStages() throws Exception {
     ProcessRun run = run("-n 3 --durable -o json", SampleProgram.command(500));
 
@@ -90,7 +90,6 @@ class TestRaftEndToEndTest {
 
   @ParameterizedTest
   @MethodSource("misbehaviours")
-  @LongRun
   void misbehavingProgramGetsOneLine(String script, int exit, String expected) throws Exception {
     ProcessRun run = run("-n 1", List.of("sh", "-c", script));
 
@@ -213,7 +212,6 @@ class TestRaftEndToEndTest {
 
   @ParameterizedTest
   @CsvSource({"python, python3", "java, java", "go, go"})
-  @LongRun
   void starterRunsAndIsNeverOverwritten(String language, String tool) throws Exception {
     Assumptions.assumeTrue(
         ProcessRun.Order.of(folder, "sh", "-c", "command -v " + tool).run().exit() == 0,

@@ -79,6 +79,7 @@ class ShrinkTest {
 
   @ParameterizedTest
   @MethodSource("bugs")
+  @LongRun
   void shrunkRunIsSmallAndBreaksTheSameInvariant(Bug bug) {
     SimulationFailure failure = bug.firstFailure();
 

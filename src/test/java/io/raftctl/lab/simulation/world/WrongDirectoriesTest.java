@@ -12,6 +12,7 @@ import io.raftctl.lab.simulation.world.MixedDirectories.Directory;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.EntryId;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Soak;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -68,6 +69,7 @@ class WrongDirectoriesTest {
   }
 
   @Test
+  @LongRun
   void sampleOfTheCombinationsIsSafe() {
     runEvery(29);
   }
@@ -168,6 +170,7 @@ class WrongDirectoriesTest {
   /// One node crashes at each disk operation of the founding, and returns after the others have had
   /// time to continue without it.
   @Test
+  @LongRun
   void interruptedFoundingEndsInOneCluster() {
     for (int run = 0; run < 3 * 3 * 20; run++) {
       World world =

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// (docs/develop/performance.md). It checks only that all objects are listed.
 @EndToEnd
 @EnabledIfSystemProperty(named = "raftctl.rounds", matches = "[0-9]+")
-class KubernetesSpeedTest {
+class KubernetesSpeedEndToEndTest {
   private static final int OBJECTS = 50_000;
   private static final int CLIENTS = 50;
   private static final int LISTS = 5;
