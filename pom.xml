@@ -1035,7 +1035,7 @@
             </dependencies>
             <configuration>
               <parseSurefireConfig>false</parseSurefireConfig>
-              <excludedGroups>end-to-end,cpu-bound,long</excludedGroups>
+              <excludedGroups>end-to-end,long</excludedGroups>
               <excludedMethods>toString</excludedMethods>
               <!-- Without it, a run in which no test starts would pass. -->
               <coverageThreshold>1</coverageThreshold>

@@ -299,6 +299,7 @@ class ScenarioCommandTest {
 
   /// The page is written even if the run ends with an error.
   @Test
+  @LongRun
   void pageHasTheTitleTheCommentsAndTheRun() throws Exception {
     Files.writeString(
         folder.resolve("mine.raft"),

@@ -169,6 +169,7 @@ class MutantsTest {
   }
 
   @Test
+  @LongRun
   void classesOfAnEarlierRunAreNotUsed(@TempDir Path folder) throws Exception {
     MutantTester own = new MutantTester(tester.root(), folder, tester.classPath(), tester.limit());
     Mutant silent = electionWithout("/// Elections: terms, votes and the change of roles");

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A single node on a real directory. Its port for operators injects faults into its disk and its
 /// clock.
 @Slow
+@LongRun
 class MachineFaultsTest {
   @TempDir Path folder;
   private NodeServer server;
@@ -88,7 +89,6 @@ class MachineFaultsTest {
   }
 
   @Test
-  @LongRun
   void syncsAreSlowUntilTheDiskIsHealed() throws Exception {
     start(true);
     assertThat(json("/disk?slowSyncMillis=100").getLong("slowSyncMillis")).isEqualTo(100);
@@ -117,7 +117,6 @@ class MachineFaultsTest {
   }
 
   @Test
-  @LongRun
   void fullDiskRefusesOnlyWritesThatNeedRoom() throws Exception {
     start(true);
     assertThat(json("/disk?full=true").getBoolean("full")).isTrue();

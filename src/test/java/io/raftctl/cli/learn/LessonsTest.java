@@ -65,6 +65,7 @@ class LessonsTest {
 
   @ParameterizedTest
   @MethodSource("names")
+  @LongRun
   void rightAnswersAndTheSolutionFinishTheLesson(String name) throws Exception {
     Lesson lesson = Course.lesson(name);
     List<String> input = rightAnswers(lesson);
@@ -128,6 +129,7 @@ class LessonsTest {
           install-snapshot     | never gets entries 2 to 41    | sent node 3 no snapshot
           joint-consensus      | x=paid was acknowledged at    | node 1 changed the voters
           """)
+  @LongRun
   void storyPassesWithItsRuleAndDoesHarmWithoutIt(String rule, String harm, String cause)
       throws Exception {
     String name = Course.NAMES.get(Named.words(Rule.values()).indexOf(rule));

@@ -14,6 +14,7 @@ import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,7 @@ class WatchFeedTest {
 
   /// The node answers other requests, so the client finds it again and again.
   @Test
+  @LongRun
   void nodeThatNeverAnswersTheWatchEndsTheFeed() throws Exception {
     try (ScriptedNode node = ScriptedNode.leader(_ -> new Reply.Silence())) {
       try (WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
@@ -78,6 +80,7 @@ class WatchFeedTest {
 
   /// Until the store has this revision, the node only confirms the watch.
   @Test
+  @LongRun
   void feedWaitsForARevisionThatIsStillToCome() throws Exception {
     Reply confirmed = new Reply.Unfinished(created(5));
     Reply changed =
@@ -115,6 +118,7 @@ class WatchFeedTest {
 
   /// The first node is cut off, or its release sends no report after a compaction.
   @Test
+  @LongRun
   void compactionThatTheOldConnectionDoesNotReportEndsTheFeed() throws Exception {
     AtomicInteger watches = new AtomicInteger();
     try (ScriptedNode node =
@@ -139,6 +143,7 @@ class WatchFeedTest {
 
   /// A node that has the revision reports its progress at once.
   @Test
+  @LongRun
   void nodeThatOnlyConfirmsTheWatchEndsTheFeed() throws Exception {
     try (ScriptedNode node = ScriptedNode.leader(_ -> new Reply.Unfinished(created(6)));
         WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {

@@ -16,6 +16,7 @@ import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.system.ProcessIdentity;
 import io.raftctl.system.Signal;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Slow
+@LongRun
 class LocalClusterTest {
   @TempDir private Path folder;
   private ClusterRegistry registry;

@@ -36,10 +36,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole runs against the sample Raft, in simulated time.
 @CpuBound
+@LongRun
 class TrialTest {
   @ParameterizedTest
   @EnumSource
-  @LongRun
   void bugIsNamedInNineOfTenRuns(Bug bug) throws InterruptedException {
     assertNamed(bug, bug.planted());
   }
@@ -53,7 +53,6 @@ class TrialTest {
         "COMMITS_OLD_TERM",
         "FORGETS_LOG"
       })
-  @LongRun
   void bugIsNamedFromTheCallsAlone(Bug bug) throws InterruptedException {
     assertNamed(bug, Set.of(bug, Kind.GRPC));
   }
@@ -74,7 +73,6 @@ class TrialTest {
   /// Each seed has other traits, and from 1 to 9 nodes.
   @ParameterizedTest
   @MethodSource("seeds")
-  @LongRun
   void rightRaftPassesWithin90Seconds(int seed) throws InterruptedException {
     Set<Trait> traits = traits(seed);
 
@@ -99,7 +97,6 @@ class TrialTest {
 
   @ParameterizedTest
   @MethodSource("kindsAndSeeds")
-  @LongRun
   void rightRaftOfAnotherKindPasses(Kind kind, int seed) throws InterruptedException {
     Set<Enum<?>> choices = new HashSet<>(traits(seed));
     choices.remove(Trait.NO_IN_REPLY_TO); // Both kinds have calls.
@@ -120,7 +117,6 @@ class TrialTest {
   }
 
   @Test
-  @LongRun
   void earlyAnswerIsNotJudgedAndIsListedAsUnchecked() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, Bug.ANSWERS_BEFORE_COMMIT), 3, 300, 1);
 
@@ -201,7 +197,6 @@ class TrialTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  @LongRun
   void leaderThatStepsDownEarlyReachesAllSituations(int seed) throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Trait.STEPS_DOWN_EARLY), 3, 2_000, seed);
 
@@ -228,7 +223,6 @@ class TrialTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})
-  @LongRun
   void truncationIsNamedEvenIfThreadsSwapTheRequests(int seed) throws InterruptedException {
     var choices = Set.of(Trait.THREADS, Trait.LAZY, Trait.EMPTY_HEARTBEATS, Bug.ALWAYS_TRUNCATES);
 
@@ -345,7 +339,6 @@ class TrialTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SEPARATE_HEARTBEATS", "VOTES_FOR_LEADER", "UNUSED_OK"})
-  @LongRun
   void harmlessHabitIsNotAccused(Trait habit) throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(habit, Trait.NO_OP), 5, 300, 1);
 

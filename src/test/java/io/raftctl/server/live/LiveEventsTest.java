@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Real nodes report their events to readers.
 @Slow
+@LongRun
 class LiveEventsTest {
   private static final Map<String, String> FIELDS =
       Map.of(
@@ -87,7 +88,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void knownEventsEndWithTheStateOfEachNode() throws Exception {
     Await.until(
         "the events give the states of the nodes",
@@ -129,7 +129,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void nodeWithoutReadersKeepsRareEventsOnly() throws Exception {
     for (int i = 0; i < 20; i++) {
       write("a " + i);
@@ -146,7 +145,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void readerLearnsTheLastEntries() throws Exception {
     try (EventReader reader = new EventReader(cluster.address("1"), "?follow=false", "")) {
       Await.until("the answer ends", reader::ended);
@@ -158,7 +156,6 @@ class LiveEventsTest {
 
   /// The reader asks for the events of a follower only, as if those of the leader were lost.
   @Test
-  @LongRun
   void newLeaderReportsTheLastEntriesOfTheOldOne() throws Exception {
     String old = leader();
     String next = old.equals("1") ? "2" : "1";
@@ -177,7 +174,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void stoppedNodeIsReportedUntilItIsBack() throws Exception {
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
       Await.until("node 3 runs", () -> Boolean.TRUE.equals(reader.state("3").get("up")));
@@ -190,7 +186,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void stopBeforeTheReaderConnectedIsNoEvent() throws Exception {
     cluster.stop("3");
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
@@ -200,7 +195,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void cutLinksOfANodeEndWithIt() throws Exception {
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
       assertThat(cluster.post("3", "/v1/block", "{\"node\": \"3\"}").statusCode()).isEqualTo(200);
@@ -220,7 +214,6 @@ class LiveEventsTest {
 
   /// Node 3 was cut off before it was paused.
   @Test
-  @LongRun
   void linksOfAPausedNodeStayAsARecordingHasThem() throws Exception {
     KeptEvents recording =
         new KeptEvents() {
@@ -271,7 +264,6 @@ class LiveEventsTest {
 
   /// A browser that reconnects by itself repeats the URL, and adds the id of its last event.
   @Test
-  @LongRun
   void readerThatRepeatsItsUrlContinuesAfterItsLastEvent() throws Exception {
     String last;
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
@@ -289,7 +281,6 @@ class LiveEventsTest {
 
   /// A node whose clock was ahead may have sent such an id.
   @Test
-  @LongRun
   void readerWithAnIdOfTheFutureGetsTheStateOfEachNode() throws Exception {
     String query = "?follow=false&after=999999999999999999";
     try (EventReader reader = new EventReader(cluster.http("1"), query, "")) {
@@ -301,7 +292,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void viewerThatNeverReadsDisturbsNobody() throws Exception {
     try (Socket silent = ask("GET", "1");
         EventReader other = new EventReader(cluster.http("1"), "", "")) {
@@ -337,7 +327,6 @@ class LiveEventsTest {
   }
 
   @Test
-  @LongRun
   void simultaneousReadersAreLimited() throws Exception {
     for (int i = 0; i < 40; i++) {
       try (Socket socket = ask("HEAD", "1")) {

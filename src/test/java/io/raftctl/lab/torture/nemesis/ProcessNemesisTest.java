@@ -15,6 +15,7 @@ import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.testing.LongRun;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@LongRun
 class ProcessNemesisTest {
   /// These seeds differ only in the highest two of 48 bits, and so do the numbers drawn from them.
   /// Each result of `nextInt(4)` and `nextBoolean()` occurs, so every kind of disk fault is tried.
