@@ -1020,6 +1020,9 @@
     <!-- Generated mutants (docs/develop/mutants.md). .ci/soak chooses the classes and their tests. -->
     <profile>
       <id>pit</id>
+      <properties>
+        <pit.without>cpu-bound,long</pit.without>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1035,7 +1038,7 @@
             </dependencies>
             <configuration>
               <parseSurefireConfig>false</parseSurefireConfig>
-              <excludedGroups>end-to-end,long</excludedGroups>
+              <excludedGroups>end-to-end,${pit.without}</excludedGroups>
               <excludedMethods>toString</excludedMethods>
               <!-- Without it, a run in which no test starts would pass. -->
               <coverageThreshold>1</coverageThreshold>
