@@ -192,4 +192,19 @@ final class SegmentedLogTest {
     }
     return used;
   }
+
+  @Test
+  void configurationsAreFoundAlsoAfterARestartUnlessTheyWereReplaced() {
+    Entry first = new Entry(new EntryId(1, 1), Entry.Kind.CONFIGURATION, new byte[1]);
+    Entry last = new Entry(new EntryId(2, 3), Entry.Kind.CONFIGURATION, new byte[1]);
+    store.start();
+    store.write(null, List.of(first, new Entry(new EntryId(1, 2), first.kind(), new byte[1])));
+    store.write(null, List.of(new Entry(new EntryId(2, 2), Entry.Kind.COMMAND, new byte[1]), last));
+    assertThat(store.log().configurations()).containsExactly(first, last);
+
+    store.stop();
+    store.start();
+
+    assertThat(store.log().configurations()).containsExactly(first, last);
+  }
 }

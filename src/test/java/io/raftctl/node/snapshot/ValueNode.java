@@ -12,6 +12,7 @@ import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
+import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
@@ -65,6 +66,7 @@ final class ValueNode {
   final InlineApplier applier;
   final Snapshots snapshots;
   final List<String> lines = new ArrayList<>();
+  final List<Input> inbox = new ArrayList<>();
 
   private final Deque<Runnable> background = new ArrayDeque<>();
   private final List<Message> sent = new ArrayList<>();
@@ -87,7 +89,7 @@ final class ValueNode {
     applier = new InlineApplier(machine, new PendingRequests(), storage.recover(machine, values));
     var threads =
         new Snapshots.Environment(
-            background::add, background::add, _ -> {}, sent::addAll, _ -> {}, lines::add);
+            background::add, background::add, _ -> {}, sent::addAll, inbox::add, lines::add);
     snapshots = new Snapshots(SELF, storage, machine, values, threads);
   }
 

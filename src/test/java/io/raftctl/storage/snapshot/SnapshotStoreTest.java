@@ -516,4 +516,16 @@ final class SnapshotStoreTest {
       assertThat(reader.isCancelled()).isTrue();
     }
   }
+
+  /// The node's own snapshot may be finished after a newer one has arrived.
+  @Test
+  void newestSnapshotIsKeptEvenIfAnOlderOneIsSavedLater() throws IOException {
+    SnapshotStore store = SnapshotStore.open(disk, CLUSTER);
+    Snapshot newer = save(store, 9);
+    var _ = save(store, 5);
+
+    store.removeAllBut(1);
+
+    assertThat(store.snapshots()).containsExactly(newer);
+  }
 }

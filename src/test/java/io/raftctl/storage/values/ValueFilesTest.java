@@ -82,6 +82,7 @@ class ValueFilesTest {
 
     files.keepOnly(Set.of(), round);
     assertThat(files.unused()).containsExactly(1);
+    assertThat(files.releasedBefore(round)).as("the files that may be cleaned").containsOnlyKeys(1);
 
     files.keepOnly(Set.of(), files.beginRound());
     files.removeUnused();
@@ -104,5 +105,17 @@ class ValueFilesTest {
     assertThatThrownBy(() -> files.reader().read(wanted, target.clear()))
         .isInstanceOf(CorruptValueException.class)
         .hasMessageEndingWith("values-00000002, byte 1: the checksum of a value does not match");
+  }
+
+  @Test
+  void truncationKeepsTheLastNeededValue() throws IOException {
+    ValuePlace first = new ValuePlace(1, 0, 7, ValuePlace.checksumOf(new byte[7]));
+
+    files.keepOnlyStart(first, files.beginRound());
+    files.removeUnused();
+
+    assertThat(folder.resolve(ValueFiles.name(1))).hasSize(7);
+    assertThat(files.has(first)).isTrue();
+    assertThat(files.has(place)).isFalse();
   }
 }

@@ -1,0 +1,121 @@
+package io.raftctl.node.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.raft.Input;
+import io.raftctl.raft.Message;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.storage.values.ValueFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Checkpoints and their values survive power losses, and their corruption does not spread.
+class ValueDurabilityTest {
+  private static final int POWER_LOSSES = 30;
+
+  private final ValueNode node = ValueNode.fresh();
+
+  ValueDurabilityTest() {
+    IntStream.range(0, 20).forEach(key -> node.put("k" + key, key));
+    node.snapshot();
+  }
+
+  private static ValueNode afterPowerLoss(SimulatedDisk disk, int seed) {
+    SimulatedDisk copy = disk.copy(new SplittableRandom(seed));
+    copy.crash();
+    return new ValueNode(copy, ValueNode.OPTIONS);
+  }
+
+  @Test
+  void repairOfALostFileIsDurable() throws IOException {
+    node.disk.lose(ValueFiles.name(1));
+
+    assertThat(node.values.corrupt().repair(node.get("k0"), ValueNode.value(0).shared())).isTrue();
+    node.values.files().syncRepairs();
+
+    for (int seed = 0; seed < POWER_LOSSES; seed++) {
+      assertThat(afterPowerLoss(node.disk, seed).get("k0").value()).isEqualTo(ValueNode.value(0));
+    }
+  }
+
+  /// Otherwise its repair would overwrite new values.
+  @Test
+  void numberOfALostFileIsNotUsedAgain() {
+    List<String> lost = node.files("values-");
+    lost.forEach(node.disk::lose);
+    ValueNode next = afterPowerLoss(node.disk, 0);
+
+    next.put("new", 99);
+    next.pass();
+
+    assertThat(next.files("values-")).isNotEmpty().doesNotContainAnyElementsOf(lost);
+  }
+
+  @Test
+  void startRemovesTheValuesAfterTheCheckpointUnlessThatIsCorrupt() {
+    List<String> saved = node.files("values-");
+    node.disk.rot(ValueFiles.name(99), new byte[10]);
+    assertThat(afterPowerLoss(node.disk, 0).files("values-")).isEqualTo(saved);
+
+    corruptCheckpoint();
+
+    ValueNode next = afterPowerLoss(node.disk, 0);
+    assertThat(afterPowerLoss(next.disk, 0).files("values-")).containsAll(saved);
+  }
+
+  /// The peer could not notice it, because it gets new checksums.
+  @Test
+  void corruptCheckpointIsNotSent() {
+    corruptCheckpoint();
+
+    assertThatThrownBy(() -> node.store.identify(node.newest()))
+        .isInstanceOf(SnapshotDamagedException.class);
+  }
+
+  private void corruptCheckpoint() {
+    String name = node.files("snapshot-").getLast();
+    byte[] bytes = node.disk.contents(name);
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("k17")] ^= 1;
+    node.disk.rot(name, bytes);
+  }
+
+  @Test
+  void receivedCheckpointIsNeverDurableBeforeItsValueFile() {
+    List<Message.WithChunk> parts = node.send(100_000);
+    ValueNode whole = ValueNode.fresh();
+    long before = whole.disk.operations();
+    whole.receive(parts);
+
+    for (long operation = 1; operation <= whole.disk.operations() - before; operation++) {
+      ValueNode follower = ValueNode.fresh();
+      follower.disk.crashAfter(operation);
+      assertThatThrownBy(() -> follower.receive(parts))
+          .isInstanceOf(SimulatedDisk.SimulatedCrash.class);
+      for (int seed = 0; seed < POWER_LOSSES; seed++) {
+        ValueNode next = afterPowerLoss(follower.disk, seed);
+        if (next.index() > 0) {
+          assertThat(next.state()).isEqualTo(node.state());
+        }
+      }
+    }
+  }
+
+  @Test
+  void coreLearnsTheMembersOfAReceivedSnapshot() {
+    ValueNode follower = ValueNode.fresh();
+
+    follower.receive(node.send(100_000));
+
+    assertThat(follower.inbox)
+        .filteredOn(Input.SnapshotReceived.class::isInstance)
+        .extracting(input -> ((Input.SnapshotReceived) input).members().formats())
+        .containsExactly(FormatVersion.NEWEST);
+  }
+}
