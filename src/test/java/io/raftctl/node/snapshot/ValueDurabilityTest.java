@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
+import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.values.ValueFiles;
+import io.raftctl.storage.values.ValueWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +28,10 @@ class ValueDurabilityTest {
   private final ValueNode node = ValueNode.fresh();
 
   ValueDurabilityTest() {
+    fill(node);
+  }
+
+  private static void fill(ValueNode node) {
     IntStream.range(0, 20).forEach(key -> node.put("k" + key, key));
     node.snapshot();
   }
@@ -89,17 +98,27 @@ class ValueDurabilityTest {
   @Test
   void receivedCheckpointIsNeverDurableBeforeItsValueFile() {
     List<Message.WithChunk> parts = node.send(100_000);
+    crashAtEachOperation(follower -> follower.receive(parts));
+  }
+
+  @Test
+  void ownCheckpointIsNeverDurableBeforeItsValueFiles() {
+    crashAtEachOperation(ValueDurabilityTest::fill);
+  }
+
+  /// @param script leads a new node to the state of `node`
+  private void crashAtEachOperation(Consumer<ValueNode> script) {
     ValueNode whole = ValueNode.fresh();
     long before = whole.disk.operations();
-    whole.receive(parts);
+    script.accept(whole);
 
     for (long operation = 1; operation <= whole.disk.operations() - before; operation++) {
-      ValueNode follower = ValueNode.fresh();
-      follower.disk.crashAfter(operation);
-      assertThatThrownBy(() -> follower.receive(parts))
+      ValueNode crashing = ValueNode.fresh();
+      crashing.disk.crashAfter(operation);
+      assertThatThrownBy(() -> script.accept(crashing))
           .isInstanceOf(SimulatedDisk.SimulatedCrash.class);
       for (int seed = 0; seed < POWER_LOSSES; seed++) {
-        ValueNode next = afterPowerLoss(follower.disk, seed);
+        ValueNode next = afterPowerLoss(crashing.disk, seed);
         if (next.index() > 0) {
           assertThat(next.state()).isEqualTo(node.state());
         }
@@ -117,5 +136,39 @@ class ValueDurabilityTest {
         .filteredOn(Input.SnapshotReceived.class::isInstance)
         .extracting(input -> ((Input.SnapshotReceived) input).members().formats())
         .containsExactly(FormatVersion.NEWEST);
+  }
+
+  @Test
+  void nextCheckpointIsSentWholeAlthoughItsKeysSpanChunks() {
+    var _ = node.send(100_000);
+    IntStream.range(0, 3).forEach(key -> node.put("0123456".repeat(100_000) + key, key));
+    node.snapshot();
+    ValueNode follower = ValueNode.fresh();
+
+    follower.receive(node.send(100_000));
+
+    assertThat(follower.state()).isEqualTo(node.state());
+  }
+
+  /// A second sync could succeed without the lost bytes.
+  @Test
+  void failedSyncOfValuesIsFinal() throws IOException {
+    ValueWriter writer = new ValueWriter(node.values.files(), 1_000, _ -> {});
+    var _ = writer.write(List.of(new byte[1]));
+    node.disk.failAfter(1);
+    assertThatThrownBy(writer::sync).isInstanceOf(StorageException.class);
+
+    assertThatThrownBy(writer::sync).isInstanceOf(StorageException.class);
+    assertThatThrownBy(() -> writer.write(List.of(new byte[1])))
+        .isInstanceOf(StorageException.class);
+  }
+
+  @Test
+  void startFromASnapshotKeepsTheVoteOfItsTerm() {
+    HardState voted = new HardState(1, new NodeId("2"));
+    node.log.write(voted, List.of());
+    node.log.sync();
+
+    assertThat(afterPowerLoss(node.disk, 0).log.hardState()).isEqualTo(voted);
   }
 }

@@ -61,6 +61,7 @@ final class ValueNode {
 
   final SimulatedDisk disk;
   final KeyValueStore keys = new KeyValueStore();
+  final LogStore log;
   final SnapshotStore store;
   final ValueStore values;
   final InlineApplier applier;
@@ -70,7 +71,7 @@ final class ValueNode {
 
   private final Deque<Runnable> background = new ArrayDeque<>();
   private final List<Message> sent = new ArrayList<>();
-  private final LogStore log;
+
   private boolean isWoken;
 
   /// Starts from the disk.
