@@ -61,7 +61,8 @@ public final class KnownMembers {
 
   /// The address at which others reach this node.
   public Address own() {
-    return members.getOrDefault(self, settings.getOrDefault(self, new Address("127.0.0.1", 0)));
+    Address known = members.get(self);
+    return known != null ? known : settings.getOrDefault(self, new Address("127.0.0.1", 0));
   }
 
   boolean wasReached() {
