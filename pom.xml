@@ -39,6 +39,7 @@
     <skipITs>${skipTests}</skipITs>
     <skip.unit>${skipTests}</skip.unit>
     <skip.cpu-bound>true</skip.cpu-bound>
+    <test.processes>3</test.processes>
     <skip.without-bypass>true</skip.without-bypass>
     <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
@@ -516,8 +517,8 @@
             <configuration>
               <excludedGroups>end-to-end,${without.cpu-bound},${without.slow},${without.long}</excludedGroups>
               <argLine>${jvm.short-tests}</argLine>
-              <!-- Two processes for each of CI's two processors, because these tests wait half of the time. -->
-              <forkCount>4</forkCount>
+              <!-- These tests wait half of the time, but each further process loads and compiles the same classes. -->
+              <forkCount>${test.processes}</forkCount>
               <environmentVariables>
                 <RAFTCTL_BASE_PORT>7${surefire.forkNumber}01</RAFTCTL_BASE_PORT>
               </environmentVariables>
@@ -956,6 +957,7 @@
       <id>long</id>
       <properties>
         <without.long>soak</without.long>
+        <test.processes>4</test.processes>
         <without.cpu-bound>cpu-bound</without.cpu-bound>
         <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
         <skip.without-bypass>${skip.unit}</skip.without-bypass>

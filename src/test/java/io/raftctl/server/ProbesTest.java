@@ -9,6 +9,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The health checks of the image and of the manifest for Kubernetes, on nodes with and without
 /// TLS.
+@LongRun
 class ProbesTest {
   private static final Path DIST = Path.of(System.getProperty("raftctl.basedir", "."), "dist");
 

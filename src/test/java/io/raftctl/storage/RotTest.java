@@ -12,6 +12,7 @@ import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.Depth;
+import io.raftctl.testing.LongRun;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -55,6 +56,7 @@ final class RotTest {
 
   /// One copy of each header is left, which identifies the lost data.
   @Test
+  @LongRun
   void closedLogOpensInSpiteOfASingleDamage() {
     StoreOperations store = closed();
     for (String file : store.disk.contents().stream().filter(SegmentName::is).toList()) {
@@ -86,6 +88,7 @@ final class RotTest {
   /// Data and headers may have zeros at their ends. These must not be taken for bytes lost in a
   /// power loss, whatever else is damaged.
   @Test
+  @LongRun
   void writtenZerosAreNotTakenForATornRecord() {
     refusedAfterPowerLoss(endingWithZeros(26), 5, 5);
     refusedAfterPowerLoss(endingWithZeros(700), 5, 1); // Whole sectors of zeros.

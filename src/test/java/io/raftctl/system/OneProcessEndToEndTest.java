@@ -85,6 +85,7 @@ class OneProcessEndToEndTest {
 
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void ctrlCEndsTheScriptAroundACommand(Way way) throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       silent.setSoTimeout(60_000);

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The client port of `raftctl etcd`, as proxies and browsers use it.
+@LongRun
 class ClientPortFlagsTest {
   private static final String RANGE = "{\"key\":\"aw==\"}";
 
@@ -161,7 +162,6 @@ class ClientPortFlagsTest {
   }
 
   @Test
-  @LongRun
   void flagsSetTheStreamsAndThePingsOfAConnection() throws Exception {
     start(
         "http",

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// New clusters from the backup of a lost one, and from a directory that lacks its last entries.
+@LongRun
 class RestoredClusterTest {
   private static final long LEASE = 7;
 
@@ -141,7 +142,6 @@ class RestoredClusterTest {
 
   @ParameterizedTest
   @EnumSource
-  @LongRun
   void revisionsDoNotRepeatAfterARestartOrASecondRestore(Way way) throws Exception {
     long first;
     try (OneNodeStore store = restored(way, "new")) {
@@ -265,7 +265,6 @@ class RestoredClusterTest {
   }
 
   @Test
-  @LongRun
   void membersThatStartAtDifferentTimesHaveOneRevisionAndNeverAcceptADroppedToken()
       throws Exception {
     TreeMap<NodeId, Address> peers = new TreeMap<>();

@@ -156,6 +156,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void emptyInputIsReported() throws Exception {
     ProcessRun nothing = raftctl.script("", "local-cluster", "-n", "1", "--ephemeral");
     nothing.assertExit(0);
@@ -281,6 +282,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void detachedClusterCanBeManaged() throws Exception {
     ProcessRun start = raftctl.run("local-cluster", "--name", "apart", "--detach");
     assertThat(start.err()).isEmpty();

@@ -82,6 +82,7 @@ class EventsTest {
 
   /// In seed 127, three nodes are paused at the same time.
   @Test
+  @LongRun
   void endsOfSeveralPausesAreInTheOrderOfTime() {
     List<Long> times = new ArrayList<>();
     RunEvents events = new RunEvents(event -> times.add(event.atMicros()));

@@ -128,6 +128,7 @@ class ShrinkTest {
 
   /// A world with production timeouts lasts for minutes, so each run takes long.
   @Test
+  @LongRun
   void shrunkRunOfMinutesTakesSeconds() {
     SimulationFailure failure =
         NOTHING_IS_SYNCED.firstFailure(pace -> pace.busyMicros() > 120_000_000);

@@ -9,6 +9,7 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.offline.Verification;
 import io.raftctl.testing.Depth;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,7 @@ class ValueCrashTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"power loss", "kill", "error"})
+  @LongRun
   void nodeThatDiscardsItsStateKeepsTheReceivedOne(String fault) throws IOException {
     interruptEachOperation(fault, ValueNode.SNAPSHOT_TOO_LONG);
   }

@@ -14,6 +14,7 @@ import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.StoreException;
+import io.raftctl.testing.LongRun;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -141,6 +142,7 @@ class EtcdSnapshotTest {
 
   /// A restored directory has no checksum. A node must be able to start with whatever is accepted.
   @Test
+  @LongRun
   void damagedDatabaseGetsOneLineOrIsUsable() throws IOException {
     byte[] intact = written(random(2, 600));
     SplittableRandom random = new SplittableRandom(1);
