@@ -108,7 +108,7 @@ final class SnapshotJob {
     then(this::clean);
   }
 
-  private void clean() {
+  private void clean() throws IOException {
     valueBytes = values.files().bytes();
     long budget = space.bytesForCopies(plan.expectedBytes);
     ValueStore.Cleaned cleaned =

@@ -94,6 +94,10 @@ public final class SnapshotSaver {
   /// thread does.
   private volatile boolean failed;
 
+  /// Whether the last snapshot could be a checkpoint. If not, its failure says nothing about the
+  /// space for one.
+  private volatile boolean wasCheckpointAllowed;
+
   private int ticksSinceFailure;
 
   /// @param report takes a line about a failure
@@ -198,7 +202,7 @@ public final class SnapshotSaver {
   }
 
   private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
-    if (isCheckpointWanted && !failed) {
+    if (isCheckpointWanted && !(failed && wasCheckpointAllowed)) {
       state.accept(now -> wanted |= now != null && SnapshotJob.allowsCheckpoint(now));
     }
     if (values.files().canFreeSpace()) {
@@ -350,6 +354,7 @@ public final class SnapshotSaver {
           new SnapshotJob.Result(new IOException("the node is loading a snapshot"), false, false));
       return;
     }
+    wasCheckpointAllowed = SnapshotJob.allowsCheckpoint(state);
     Consumer<SnapshotJob.Result> finish =
         result -> {
           IOException failure = result.failure();

@@ -5,10 +5,12 @@ import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -58,7 +60,8 @@ final class ValueCleaner {
 
   /// See [ValueStore#clean]. A corrupt value stays in its place, and so do all values once the disk
   /// is full.
-  ValueStore.Cleaned clean(List<DiskValue> live, long round, Cleaning cleaning, long budgetBytes) {
+  ValueStore.Cleaned clean(List<DiskValue> live, long round, Cleaning cleaning, long budgetBytes)
+      throws IOException {
     SortedMap<Integer, Long> liveBytes = liveBytes(live);
     List<Usage> candidates = new ArrayList<>();
     files
@@ -73,6 +76,7 @@ final class ValueCleaner {
     candidates.sort(Comparator.comparingDouble(it -> (double) it.liveBytes / (it.bytes + 1)));
     SortedSet<Integer> wanted = choose(candidates, cleaning);
     wanted.addAll(toMerge(candidates));
+    wanted.addAll(missing(candidates));
     candidates.removeIf(usage -> !wanted.contains(usage.file));
 
     SortedSet<Integer> emptied = new TreeSet<>();
@@ -157,6 +161,12 @@ final class ValueCleaner {
     long bytesMin = options.fileBytes() / SHORT_FILE_DIVISOR;
     SortedSet<Integer> found = numbers(candidates.stream().filter(it -> it.bytes < bytesMin));
     return found.size() < SHORT_FILES_MAX ? new TreeSet<>() : found;
+  }
+
+  /// If somebody has deleted a file that is open, its values can be read only until the node stops.
+  private SortedSet<Integer> missing(List<Usage> candidates) throws IOException {
+    Set<String> names = new TreeSet<>(files.disk().list());
+    return numbers(candidates.stream().filter(it -> !names.contains(ValueFiles.name(it.file))));
   }
 
   private static SortedSet<Integer> numbers(Stream<Usage> usages) {

@@ -264,7 +264,8 @@ public final class ValueStore implements Values, AutoCloseable {
   /// that saves snapshots calls it.
   ///
   /// @param budgetBytes the most that it copies
-  public Cleaned clean(StateMachine.State state, Round round, Cleaning cleaning, long budgetBytes) {
+  public Cleaned clean(StateMachine.State state, Round round, Cleaning cleaning, long budgetBytes)
+      throws IOException {
     return cleaner.clean(valuesOf(state), round.number, cleaning, budgetBytes);
   }
 

@@ -171,4 +171,15 @@ class ValueDurabilityTest {
 
     assertThat(afterPowerLoss(node.disk, 0).log.hardState()).isEqualTo(voted);
   }
+
+  @Test
+  void nextSnapshotRescuesTheValuesOfAFileThatWasDeletedWhileItWasOpen() {
+    node.put("new", 99);
+    byte[] state = node.state();
+    node.disk.lose(ValueFiles.name(1));
+
+    node.snapshot();
+
+    assertThat(afterPowerLoss(node.disk, 0).state()).isEqualTo(state);
+  }
 }

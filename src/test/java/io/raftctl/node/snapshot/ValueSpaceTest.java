@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
@@ -13,6 +14,7 @@ import io.raftctl.store.request.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// A node frees the space of old values by itself. It has 100 keys with 13 KB, in files of 1 KB.
@@ -161,5 +163,26 @@ class ValueSpaceTest {
     node.apply(new Request.DeleteRange(KeyRange.prefix(Bytes.of(prefix)), false));
     node.apply(Request.Put.of(Bytes.of("small"), Bytes.of("1")));
     node.compact();
+  }
+
+  /// A restored node has its values twice, until the members have agreed on checkpoints.
+  @Test
+  void snapshotThatDoesNotFitDoesNotDelayTheFirstCheckpoint() {
+    ValueNode source = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
+    IntStream.range(0, KEYS).forEach(key -> source.put("k" + key, 1000 + key));
+    source.snapshot();
+    source.disk.crash();
+    ValueNode restored = new ValueNode(source.disk, ValueNode.OPTIONS);
+    restored.disk.limit(restored.disk.used() + (long) KEYS * VALUE_BYTES / 2);
+    restored.put("new", 1);
+    restored.snapshot();
+    restored.pass();
+    restored.pass();
+    assertThat(restored.lines).last().asString().contains("cannot write the snapshot");
+
+    restored.allow(FormatVersion.NEWEST);
+    restored.pass();
+
+    assertThat(restored.newest().last().index()).isEqualTo(restored.index());
   }
 }
