@@ -35,13 +35,12 @@ public enum EtcdError {
       "mvcc: required revision is a future revision",
       "use another revision"),
 
-  /// A full disk refuses deletions too.
   NO_SPACE(
       ErrorCode.UNAVAILABLE,
       Status.RESOURCE_EXHAUSTED,
       "mvcc: database space exceeded",
-      "'raftctl status' shows what is full: a disk needs free space on its file system, and memory"
-          + " or the quota needs deletions and a compaction (docs/operate/full-disk.md)"),
+      "'raftctl status' shows what is full: a disk, the memory or the quota. Delete keys and"
+          + " compact the history, or add space (docs/operate/full-disk.md)"),
   LEASE_NOT_FOUND(
       ErrorCode.NOT_FOUND, Status.NOT_FOUND, "requested lease not found", "grant a new lease"),
   LEASE_EXISTS(ErrorCode.NEGATIVE, Status.FAILED_PRECONDITION, "lease already exists"),

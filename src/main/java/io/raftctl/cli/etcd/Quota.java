@@ -42,8 +42,8 @@ record Quota(long bytes) {
       return Optional.empty();
     }
     return Optional.of(
-        ("the quota of %d MiB does not fit on this disk of %d MiB, and a full disk refuses"
-                + " deletions too; lower --quota-backend-bytes, or use a larger disk")
+        ("the quota of %d MiB does not fit on this disk of %d MiB, so writes may be refused"
+                + " before it is reached; lower --quota-backend-bytes, or use a larger disk")
             .formatted(bytes >> 20, diskBytes >> 20));
   }
 

@@ -121,7 +121,7 @@ class QuotaAlarmTest {
         URI url = URI.create("http://" + nodes.endpoints().split(",", -1)[0] + "/kv/k");
         HttpRequest put = HttpRequest.newBuilder(url).PUT(BodyPublishers.ofString("v")).build();
         assertThat(http.send(put, BodyHandlers.ofString()).body())
-            .contains("a disk needs free space on its file system");
+            .contains("compact the history, or add space");
       }
       awaitHealth(nodes, "", 503);
       awaitHealth(nodes, "?exclude=NOSPACE", 200);
@@ -136,7 +136,7 @@ class QuotaAlarmTest {
               .build();
       assertThatThrownBy(() -> alarms.alarm(disarm))
           .hasMessageStartingWith("FAILED_PRECONDITION: the node is still full")
-          .hasMessageContaining("a disk needs free space on its file system");
+          .hasMessageContaining("compact the history, or add space");
 
       DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(KEY).build();
       long revision = kv.deleteRange(delete).getHeader().getRevision();
