@@ -70,12 +70,16 @@ final class CheckedStore {
     return members.get(random.nextInt(members.size()));
   }
 
-  /// Whether the other members have a quorum without this one.
+  /// Whether the other members have a quorum without this one, and without one that stays down.
   boolean canSpare(SimulatedNode spared) {
     return world
         .safety()
         .members()
-        .hasQuorum(id -> !id.equals(spared.id()) && members.contains(world.node(id)));
+        .hasQuorum(
+            id ->
+                !id.equals(spared.id())
+                    && members.contains(world.node(id))
+                    && !world.node(id).equals(absent));
   }
 
   /// Crashes a member, which stays down until [#requireAgreement].
