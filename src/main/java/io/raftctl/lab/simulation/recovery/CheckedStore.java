@@ -8,6 +8,7 @@ import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Node;
+import io.raftctl.raft.Raft;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
@@ -57,9 +58,18 @@ final class CheckedStore {
     this.members =
         world.safety().members().members().stream()
             .map(world::node)
-            .filter(node -> !node.directory().isExcluded())
+            .filter(node -> !node.directory().isExcluded() || followsLeader(node))
             .toList();
     world.useStore();
+  }
+
+  /// A node stays a member after a rollback that has cost it no acknowledged entry.
+  private static boolean followsLeader(SimulatedNode node) {
+    Raft raft = node.raft();
+    return raft != null
+        && raft.leader() != null
+        && raft.identity().isRecorded()
+        && !raft.identity().isRolledBack();
   }
 
   List<SimulatedNode> members() {
