@@ -79,7 +79,7 @@ final class ValueCleaner {
     wanted.addAll(missing(candidates));
     candidates.removeIf(usage -> !wanted.contains(usage.file));
 
-    SortedSet<Integer> emptied = new TreeSet<>();
+    Set<Integer> emptied = new TreeSet<>();
     List<Integer> tooLarge = new ArrayList<>();
     long bytesLeft = budgetBytes;
     for (Usage usage : candidates) {
