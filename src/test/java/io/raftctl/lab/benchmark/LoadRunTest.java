@@ -104,7 +104,14 @@ class LoadRunTest {
     for (int i = 0; i < load.connections(); i++) {
       connections.add(new Answering(node));
     }
-    return new LoadRun(load, null).over(List.copyOf(connections));
+    // A pause of this process may last for the whole measured time.
+    LoadResult result = new LoadRun(load, null).over(List.copyOf(connections));
+    for (int attempt = 0;
+        attempt < 50 && result.done() + result.failed() + result.unknown() < 200;
+        attempt++) {
+      result = new LoadRun(load, null).over(List.copyOf(connections));
+    }
+    return result;
   }
 
   /// Answers on a thread of its own, in order.

@@ -45,8 +45,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// replays its journal, and restarts the node. [CuttableDisk] describes the data that a cut
 /// destroys.
 ///
-/// `-Dpower.cuts=100,50` sets the number of cuts of one node, which only `-Plong` makes, and of all
-/// nodes at once.
+/// `-Dpower.cuts=100,50` sets the number of cuts of one node, which only full depth makes, and of
+/// all nodes at once.
 @Timeout(7200)
 @EndToEnd
 @NeedsRoot
