@@ -13,6 +13,7 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
 import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
@@ -153,13 +154,13 @@ public final class InlineApplier implements Applier {
           switch (entry.kind()) {
             case COMMAND -> apply(entry.id(), Objects.requireNonNull(command));
             case NO_OP -> {
-              allow(OmittedConfiguration.formats(entry.data()));
+              allow(OmittedConfiguration.formats(entry.data()), false);
               beginIfRestored(entry);
               yield new Answer.Done(entry.id(), NOTHING);
             }
             case CONFIGURATION -> {
               configuration = entry.data();
-              allow(ConfigurationFormat.decode(configuration).formats());
+              allow(ConfigurationFormat.decode(configuration).formats(), true);
               yield new Answer.Done(entry.id(), NOTHING);
             }
           };
@@ -201,9 +202,16 @@ public final class InlineApplier implements Applier {
   }
 
   /// From this entry on, the cluster may write formats of this version.
-  private void allow(int formats) {
+  ///
+  /// @param isExact false if the entry only gives a lower limit
+  private void allow(int formats, boolean isExact) {
     if (formats >= FormatVersion.RELEASE_0_2) {
       machine.beginRevisions();
+    }
+    StoreMachine store = machine.store();
+    boolean countersExpire = formats >= FormatVersion.RELEASE_0_6;
+    if (store != null && (isExact || countersExpire)) {
+      store.allowExpiringCounters(countersExpire);
     }
   }
 

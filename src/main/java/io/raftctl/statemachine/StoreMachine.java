@@ -53,6 +53,10 @@ public interface StoreMachine extends StateMachine {
   /// the requests that need them. Called again later, it has no effect.
   void beginRevisions();
 
+  /// States whether, from this place in the log on, all members apply `incr` as release 0.6.0 does.
+  /// That can end, because a restored cluster may have older members.
+  default void allowExpiringCounters(boolean areAllowed) {}
+
   /// Continues the state of a lost cluster, which may have gone on after it had this state.
   ///
   /// @param revision the revision to continue with; 0 to keep the current one

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// | `keys [PREFIX]` | the keys that start with PREFIX, sorted, one a line | |
 /// | anything else | | `not understood: …` |
 ///
+/// `incr` keeps the lease of its key. With `--ttl TIME` at its end, a new key gets a lease.
+///
 /// A negative reply leaves the state unchanged. `put` takes the rest of the line as the value,
 /// including blanks and quotes. If the rest is exactly one quoted word, the value is its content.
 /// Everything else is words as in [CommandText]. In the reply of `keys` each key is quoted as in a
@@ -265,6 +267,13 @@ public final class KeyValueStore implements StoreMachine {
   @Override
   public void beginRevisions() {
     replace(space.withRevisions());
+  }
+
+  @Override
+  public void allowExpiringCounters(boolean areAllowed) {
+    if (areAllowed != space.hasExpiringCounters()) {
+      replace(space.withExpiringCounters(areAllowed));
+    }
   }
 
   @Override

@@ -33,6 +33,9 @@ record Outcome(KeySpace next, Reply reply, List<LargeValue> added) {
   /// session between two heartbeats. The limit is part of the replicated state machine.
   private static final long RESULT_BYTES_MAX = 10 << 20;
 
+  /// Spreads the ids of leases. It is part of the replicated state machine too.
+  private static final long LEASE_ID_FACTOR = 0x9e3779b97f4a7c15L;
+
   static Outcome of(byte[] command, KeySpace space, Values values) {
     if (space.hasRevisions() && RequestFormat.isRequest(command)) {
       return ofRequest(command, space, values, true);
@@ -92,6 +95,9 @@ record Outcome(KeySpace next, Reply reply, List<LargeValue> added) {
   }
 
   private static Outcome ofIncrement(Incr incr, KeySpace space, Values values) {
+    if (incr.ttlSeconds() > 0 && !space.hasExpiringCounters()) {
+      return unchanged(space, notUnderstood(Incr.USAGE));
+    }
     KeyValue pair = space.get(incr.key());
     String value = pair == null ? "0" : pair.value().text();
     Long number = StoreCommand.number(value);
@@ -100,12 +106,31 @@ record Outcome(KeySpace next, Reply reply, List<LargeValue> added) {
     }
     try {
       String sum = Long.toString(Math.addExact(number, incr.by()));
-      KeySpace.Applied applied = space.applyText(Request.Put.of(incr.key(), Bytes.of(sum)), values);
+      boolean needsLease = pair == null && incr.ttlSeconds() > 0;
+      long lease = needsLease ? unusedLeaseId(space) : keptLease(pair, space);
+      KeySpace before = needsLease ? space.withLease(lease, incr.ttlSeconds()) : space;
+      KeySpace.Applied applied =
+          before.applyText(
+              new Request.Put(incr.key(), Bytes.of(sum), lease, false, false, false), values);
       return new Outcome(applied.next(), Reply.ok(sum), applied.added());
     } catch (ArithmeticException e) {
       String reason = "too large: " + number + " and " + incr.by() + " need more than 64 bits";
       return unchanged(space, Reply.no(reason));
     }
+  }
+
+  private static long keptLease(@Nullable KeyValue pair, KeySpace space) {
+    return pair != null && space.hasExpiringCounters() ? pair.lease() : 0;
+  }
+
+  /// All nodes choose the same id. It differs for each revision, so that a new lease never gets the
+  /// timer of an earlier one.
+  private static long unusedLeaseId(KeySpace space) {
+    long id = space.revision();
+    do {
+      id = (id * LEASE_ID_FACTOR + 1) & Long.MAX_VALUE;
+    } while (id == 0 || space.leases().containsKey(id));
+    return id;
   }
 
   private static Outcome unchanged(KeySpace space, Reply reply) {

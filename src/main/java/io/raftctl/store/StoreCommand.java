@@ -2,8 +2,11 @@ package io.raftctl.store;
 
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Lease;
 import io.raftctl.store.request.Request;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +16,12 @@ sealed interface StoreCommand {
   record Operation(Request.Operation request) implements StoreCommand {}
 
   /// A put whose value depends on the old one.
-  record Incr(Bytes key, long by) implements StoreCommand {}
+  ///
+  /// @param ttlSeconds the time to live of a new key; 0 for none
+  record Incr(Bytes key, long by, long ttlSeconds) implements StoreCommand {
+    /// Also the reply to a time to live, until all members understand that.
+    static final String USAGE = "incr takes a key and perhaps a number: incr K [N]";
+  }
 
   /// A range in the order of release 0.1.0.
   record Keys(Bytes prefix) implements StoreCommand {}
@@ -25,6 +33,8 @@ sealed interface StoreCommand {
 
   /// Whole numbers in ASCII digits; `Long.parseLong` alone would accept other alphabets' digits.
   Pattern NUMBER = Pattern.compile("-?[0-9]{1,19}");
+
+  Pattern TTL = Pattern.compile("([1-9][0-9]{0,7})([smhd])");
 
   /// Never throws: invalid bytes give [NotUnderstood].
   static StoreCommand parse(byte[] command) {
@@ -117,14 +127,37 @@ sealed interface StoreCommand {
     return KeyRange.key(Bytes.of(words.getFirst()));
   }
 
-  private static StoreCommand incr(List<String> words) {
+  private static StoreCommand incr(List<String> all) {
+    boolean hasOption = all.size() >= 3 && all.get(all.size() - 2).equals("--ttl");
+    long ttlSeconds = hasOption ? ttlSeconds(all.getLast()) : 0;
+    List<String> words = ttlSeconds > 0 ? all.subList(0, all.size() - 2) : all;
     if (words.isEmpty() || words.size() > 2) {
-      return new NotUnderstood("incr takes a key and perhaps a number: incr K [N]");
+      return new NotUnderstood(Incr.USAGE);
     }
     Long by = words.size() == 1 ? Long.valueOf(1) : number(words.get(1));
+    if (by == null && hasOption) {
+      return new NotUnderstood(Incr.USAGE); // All releases must give the same reply.
+    }
     return by == null
         ? new NotUnderstood("incr takes a whole number of 64 bits, not '" + words.get(1) + "'")
-        : new Incr(Bytes.of(words.getFirst()), by);
+        : new Incr(Bytes.of(words.getFirst()), by, ttlSeconds);
+  }
+
+  /// 0 if the text is not a time that a lease can have.
+  private static long ttlSeconds(String text) {
+    Matcher parts = TTL.matcher(text);
+    if (!parts.matches()) {
+      return 0;
+    }
+    TimeUnit unit =
+        switch (parts.group(2)) {
+          case "s" -> TimeUnit.SECONDS;
+          case "m" -> TimeUnit.MINUTES;
+          case "h" -> TimeUnit.HOURS;
+          default -> TimeUnit.DAYS;
+        };
+    long seconds = unit.toSeconds(Long.parseLong(parts.group(1)));
+    return seconds <= Lease.TTL_SECONDS_MAX ? seconds : 0;
   }
 
   private static StoreCommand keys(List<String> words) {

@@ -12,6 +12,7 @@ import io.raftctl.lab.simulation.client.SimulatedSession;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.disk.EntryRot;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.recovery.ExpiringCounter;
 import io.raftctl.lab.simulation.recovery.FullDisks;
 import io.raftctl.lab.simulation.recovery.LostValues;
 import io.raftctl.lab.simulation.script.Action;
@@ -171,16 +172,19 @@ public final class ScriptedWorld {
       }
     }
     workload.checkAtEnd();
-    if (agrees && cluster.config().core().isToScale() && hasCheckpoints()) {
+    if (agrees && cluster.config().core().isToScale() && hasFormats(FormatVersion.RELEASE_0_5)) {
       RandomGenerator random = RandomSources.of(seed, "recovery");
       new FullDisks(cluster, random).check();
       new LostValues(cluster, random).check();
+      if (hasFormats(FormatVersion.RELEASE_0_6)) {
+        new ExpiringCounter(cluster, random).check();
+      }
     }
     recoverOne();
   }
 
-  private boolean hasCheckpoints() {
-    return leader().filter(id -> members(id).formats() >= FormatVersion.RELEASE_0_5).isPresent();
+  private boolean hasFormats(int version) {
+    return leader().filter(id -> members(id).formats() >= version).isPresent();
   }
 
   /// Creates a new cluster from the data of one machine. The machine's own node restarts.

@@ -34,7 +34,7 @@ public final class FormatVersion {
   public static final int RELEASE_0_5 = 6;
 
   /// The formats that release 0.6.0 adds: configurations with a [ClusterIdentity], in which a
-  /// member can get a new incarnation.
+  /// member can get a new incarnation, and counters that expire.
   public static final int RELEASE_0_6 = 7;
 
   /// The newest version that this release understands.

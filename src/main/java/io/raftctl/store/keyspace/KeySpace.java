@@ -59,7 +59,7 @@ public final class KeySpace implements StateMachine.State {
           Lengths.NONE,
           KeyHistory.startingAt(0),
           UnrecordedWrite.NONE,
-          new Limits(Request.Settings.DEFAULT, TreePSet.empty()));
+          Limits.DEFAULT);
 
   private final long revision;
   private final long compacted;
@@ -73,7 +73,9 @@ public final class KeySpace implements StateMachine.State {
   private final UnrecordedWrite unrecorded;
   private final Limits limits;
 
-  record Limits(Request.Settings settings, TreePSet<Long> alarms) {}
+  record Limits(Request.Settings settings, TreePSet<Long> alarms, boolean hasExpiringCounters) {
+    static final Limits DEFAULT = new Limits(Request.Settings.DEFAULT, TreePSet.empty(), false);
+  }
 
   private KeySpace(
       long revision,
@@ -158,6 +160,13 @@ public final class KeySpace implements StateMachine.State {
     return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded, limits);
   }
 
+  /// The same keys, and a new lease for a text command.
+  public KeySpace withLease(long id, long ttlSeconds) {
+    TreePMap<Long, Lease> more =
+        leases.plus(id, Lease.granted(id, Math.max(ttlSeconds, Lease.TTL_SECONDS_MIN)));
+    return new KeySpace(revision, compacted, pairs, more, length, history, unrecorded, limits);
+  }
+
   /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
   public boolean hasRevisions() {
     return revision > 0;
@@ -237,6 +246,16 @@ public final class KeySpace implements StateMachine.State {
     return limits.alarms;
   }
 
+  /// Whether `incr` keeps the lease of its key, and takes a time to live. Before release 0.6.0 it
+  /// did neither, and old logs replay in that way.
+  public boolean hasExpiringCounters() {
+    return limits.hasExpiringCounters;
+  }
+
+  public KeySpace withExpiringCounters(boolean areAllowed) {
+    return with(new Limits(settings(), alarms(), areAllowed)).next;
+  }
+
   /// The number of keys.
   public int size() {
     return pairs.size();
@@ -311,9 +330,13 @@ public final class KeySpace implements StateMachine.State {
     return switch (request) {
       case Request.Compact(long at) ->
           new Applied(compact(at).withLongHistory(), new Result.Compact(revision), List.of());
-      case Request.Settings next -> with(new Limits(next, alarms()));
+      case Request.Settings next -> with(new Limits(next, alarms(), hasExpiringCounters()));
       case Request.Alarm(long id, boolean isRaised) ->
-          with(new Limits(settings(), isRaised ? alarms().plus(id) : alarms().minus(id)));
+          with(
+              new Limits(
+                  settings(),
+                  isRaised ? alarms().plus(id) : alarms().minus(id),
+                  hasExpiringCounters()));
       default -> {
         RequestRules.check(request);
         Update update = new Update(this, values);
@@ -345,7 +368,7 @@ public final class KeySpace implements StateMachine.State {
       KeySpace next = update.revision() == revision ? this : update.next();
       return new Applied(next, result, update.added());
     } catch (StoreException e) {
-      throw new AssertionError("text commands name no lease and no revision", e);
+      throw new AssertionError("text commands name no unknown lease and no revision", e);
     }
   }
 

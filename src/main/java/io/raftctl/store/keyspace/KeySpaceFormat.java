@@ -32,6 +32,7 @@ import org.pcollections.TreePSet;
 ///         compacted (8)  number of leases (8)  lease …, ids ascending
 ///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
 ///         alarm …, each as 1 (1 byte) and its member (8)
+///         2 (1 byte) if counters can expire; releases before 0.6.0 ignore it
 /// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
 /// chunk   revision at its beginning (8)  number of events (4)  event …
 /// event   flags (1 byte): 1 deletion, 2 first event of its revision, 4 attached to a lease
@@ -59,6 +60,8 @@ public final class KeySpaceFormat {
   private static final int DELETION = 1;
   private static final int FIRST = 2;
   private static final int LEASED = 4;
+  private static final int ALARM = 1;
+  private static final int EXPIRING_COUNTERS = 2;
 
   private KeySpaceFormat() {}
 
@@ -106,8 +109,11 @@ public final class KeySpaceFormat {
     }
     out.writeLong(END);
     for (long member : space.alarms()) {
-      out.writeByte(1);
+      out.writeByte(ALARM);
       out.writeLong(member);
+    }
+    if (space.hasExpiringCounters()) {
+      out.writeByte(EXPIRING_COUNTERS);
     }
   }
 
@@ -148,7 +154,7 @@ public final class KeySpaceFormat {
     for (long left = in.readLong(); left > 0; left--) {
       pairs = pairs.with(FieldFormat.withValue(FieldFormat.bytes(in), in));
     }
-    var limits = new KeySpace.Limits(Request.Settings.DEFAULT, TreePSet.empty());
+    var limits = KeySpace.Limits.DEFAULT;
     return KeySpace.of(
         0, KeySpace.NOT_COMPACTED, pairs, TreePMap.empty(), KeyHistory.startingAt(0), limits);
   }
@@ -201,7 +207,8 @@ public final class KeySpaceFormat {
     }
     require(revision != 0);
     TreePSet<Long> alarms = TreePSet.empty();
-    while (in.read() == 1) {
+    int mark = in.read();
+    for (; mark == ALARM; mark = in.read()) {
       alarms = alarms.plus(in.readLong());
     }
     return KeySpace.of(
@@ -211,7 +218,7 @@ public final class KeySpaceFormat {
         pairs,
         leases,
         isLong ? history.asLong() : history,
-        new KeySpace.Limits(settings, alarms));
+        new KeySpace.Limits(settings, alarms, mark == EXPIRING_COUNTERS));
   }
 
   private static KeyTree readKeys(DataInputStream in) throws IOException {

@@ -81,6 +81,11 @@ public sealed interface Request {
       return new Range(keys, 0, limit, Sort.BY_KEY, true, false, Bounds.NONE, Bounds.NONE);
     }
 
+    /// Reads the first key at the newest revision.
+    public static Range first(KeyRange keys) {
+      return new Range(keys, 0, 1, Sort.BY_KEY, false, false, Bounds.NONE, Bounds.NONE);
+    }
+
     /// Reads only the number of the keys.
     public static Range count(KeyRange keys) {
       return new Range(keys, 0, 0, Sort.BY_KEY, false, true, Bounds.NONE, Bounds.NONE);

@@ -126,6 +126,11 @@ final class ObservedMachine implements StoreMachine {
   }
 
   @Override
+  public void allowExpiringCounters(boolean areAllowed) {
+    machine.allowExpiringCounters(areAllowed);
+  }
+
+  @Override
   public void beginRevisions() {
     machine.beginRevisions();
   }
