@@ -25,6 +25,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.AdminRoutes;
+import io.raftctl.server.routes.AppliedKeys;
 import io.raftctl.server.routes.CommandRoutes;
 import io.raftctl.server.routes.CrossOrigin;
 import io.raftctl.server.routes.KeyRoutes;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class RouteTable {
   /// The routes of the client port that the page uses.
   private static final List<String> OF_THE_PAGE =
-      List.of("/v1/events", "/v1/cluster", "/v1/submit", "/v1/block", "/v1/unblock");
+      List.of("/v1/events", "/v1/cluster", "/v1/keys", "/v1/submit", "/v1/block", "/v1/unblock");
 
   /// The routes with which a new member of `raftctl etcd` finds its id.
   private static final List<String> FOR_NEW_MEMBERS = List.of("GET /v1/status", "GET /v1/members");
@@ -146,6 +147,7 @@ final class RouteTable {
         Route.of("GET /v1/events", READ, this::events)
             .takes("after", "follow", "node", "record")
             .with(SHOWS_ALL_KEYS),
+        blocking("GET /v1/keys", READ, this::keys).takes("node").with(SHOWS_ALL_KEYS),
         quick("GET /v1/members", READ, () -> ok(services.members.list().json())),
         blocking("POST /v1/members", OPERATE, admin::changeMembers),
         Route.of("POST /v1/leader/transfer", OPERATE, admin::transfer),
@@ -158,13 +160,26 @@ final class RouteTable {
             "POST /v1/unblock", BREAK, (request, it) -> admin.changeLinks(request, it, false)));
   }
 
-  /// Events show the end of the log. The page of a cluster without users also shows a node that has
-  /// had no leader since its start.
   private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
+    requireKnownUsersIfAny(caller);
+    return completedFuture(page.events(request));
+  }
+
+  private RouteResponse keys(RouteRequest request, Caller caller) {
+    requireKnownUsersIfAny(caller);
+    StoreService store = services.store();
+    if (store == null) {
+      throw RequestException.noRoute(request.route());
+    }
+    return new AppliedKeys(served, store).answer(request, caller);
+  }
+
+  /// The page shows keys and the end of the log. In a cluster without users, it also shows a node
+  /// that has had no leader since its start.
+  private void requireKnownUsersIfAny(Caller caller) {
     if (settings.isOfEtcdCommand() || served.node().access().users().isUsed()) {
       services.admin().requireKnownUsers(caller);
     }
-    return completedFuture(page.events(request));
   }
 
   /// Tools look for the metrics and the health of an etcd on the ports for clients.

@@ -211,6 +211,7 @@ class UserPermissionsTest {
           readAll  | both     | /v3/lease/timetolive       | {'ID':102,'keys':true}
           writeAll | both     | /v3/kv/compaction          | {'revision':2}
           readAll  | both     | /v1/log                    | ""
+          readAll  | both     | /v1/keys                   | ""
           readAll  | both     | /v1/events?follow=false    | ""
           none     | stranger | /v1/status                 | ""
           none     | stranger | /v1/members                | ""

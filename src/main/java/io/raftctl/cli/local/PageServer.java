@@ -105,7 +105,11 @@ final class PageServer implements Routes, AutoCloseable {
         case "GET /" -> page.page();
         case "GET /v1/events" -> page.events(request);
         case "POST /v1/process" -> process(request);
-        case "GET /v1/cluster", "POST /v1/submit", "POST /v1/block", "POST /v1/unblock" ->
+        case "GET /v1/cluster",
+            "GET /v1/keys",
+            "POST /v1/submit",
+            "POST /v1/block",
+            "POST /v1/unblock" ->
             forward(request);
         default -> throw RequestException.noRoute(request.route());
       };

@@ -145,7 +145,7 @@ public final class AdminRoutes {
     // Over gRPC, a node of an earlier release would ignore the time. Over HTTP, it refuses it.
     return node.equals(served.id())
         ? ok(served.faults().cutFor(link, time).json())
-        : PassedRequest.post(
+        : PassedRequest.send(
             served.requireAddress(node),
             served.credentials(),
             request,

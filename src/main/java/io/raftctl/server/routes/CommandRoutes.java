@@ -58,7 +58,7 @@ public final class CommandRoutes {
       }
       Address other = served.requireAddress(new NodeId(node));
       return Blocking.start(
-          () -> PassedRequest.post(other, served.credentials(), request, caller, timeout));
+          () -> PassedRequest.send(other, served.credentials(), request, caller, timeout));
     }
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
     commands.submit(caller.withTimeout(timeout), header, command, outcome::complete);

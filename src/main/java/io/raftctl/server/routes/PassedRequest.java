@@ -24,15 +24,17 @@ final class PassedRequest {
   /// Blocks until the answer is there.
   ///
   /// @param atMost the time that the request gives the node
-  static RouteResponse post(
+  static RouteResponse send(
       Address to, ClientCredentials own, RouteRequest request, Caller caller, Duration atMost) {
     Deadline deadline = Deadline.after(atMost.plus(ANSWER_MAX));
-    Exchange exchange = new Exchange(to, own, request.path(), request.body(), deadline);
+    byte[] body = request.method().equals("POST") ? request.body() : null;
+    Exchange exchange = new Exchange(to, own, request.path(), body, deadline);
     caller.cancellation().attach(exchange.result());
     return switch (exchange.withHeaders(RequestClient.onBehalfOf(caller)).start().await()) {
       case Exchange.Answered answer ->
           new RouteResponse(answer.status(), "application/json", answer.body());
-      case Exchange.Failed(Problem lost) when lost.code() == ErrorCode.INDETERMINATE ->
+      case Exchange.Failed(Problem lost)
+          when body != null && lost.code() == ErrorCode.INDETERMINATE ->
           throw new RequestException(
               lost.code(), lost.message(), "the command may still be applied");
       case Exchange.Failed(Problem unsent) ->

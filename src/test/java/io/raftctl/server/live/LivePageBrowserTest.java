@@ -44,6 +44,8 @@ class LivePageBrowserTest {
       browser.awaitText(
           "#fates", "on node " + leader + ". Another entry was committed in its place");
       browser.awaitText("#card", "For node " + leader + ", nextIndex is");
+      browser.awaitText("#stored .stale", "1");
+      browser.awaitText("#stored td:not(.stale)", "3");
       browser.press(Keys.ESCAPE);
 
       browser.press("h");

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -78,6 +79,8 @@ class ScriptedPageBrowserTest {
                         : page(200, ClusterPage.live("test", false, false, TIMEOUT));
                 case "GET /v1/events" ->
                     RouteResponse.streamed(200, "text/event-stream", this::writeEvents);
+                case "GET /v1/keys" ->
+                    RouteResponse.ok(Map.of("appliedIndex", 0, "count", 0, "keys", List.of()));
                 default -> answer(request);
               });
         }

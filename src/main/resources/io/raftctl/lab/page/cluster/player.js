@@ -45,6 +45,7 @@ function draw(passed) {
   if (!player.playing || ++frames % 4 === 0) {
     // Nobody reads faster than that.
     drawLogs(cluster, player.time);
+    drawKeys(cluster);
     drawCard(world, player.time, cluster);
   }
   drawLine(world, player.time);
