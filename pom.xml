@@ -434,6 +434,8 @@
           <showWarnings>true</showWarnings>
           <parameters>false</parameters>
           <compilerArgs>
+            <!-- Without an AOT cache, Java would generate a class for each concatenation of strings. -->
+            <arg>-XDstringConcat=inline</arg>
             <!-- The compiler ends before C2 would save time. This halves its time. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
@@ -709,8 +711,26 @@
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
+                    <!-- No used class refers to these, and each entry of the jar delays every command. -->
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>com/google/api/**</exclude>
+                    <exclude>com/google/apps/**</exclude>
+                    <exclude>com/google/cloud/**</exclude>
+                    <exclude>com/google/longrunning/**</exclude>
+                    <exclude>com/google/rpc/**</exclude>
+                    <exclude>com/google/shopping/**</exclude>
+                    <exclude>com/google/type/**</exclude>
+                    <exclude>com/google/common/cache/**</exclude>
+                    <exclude>com/google/common/graph/**</exclude>
+                    <exclude>com/google/common/reflect/**</exclude>
+                    <exclude>google/**</exclude>
+                    <exclude>io/grpc/binarylog/**</exclude>
+                    <exclude>io/grpc/channelz/**</exclude>
+                    <exclude>io/netty/handler/codec/compression/**</exclude>
+                    <exclude>io/netty/handler/codec/socks*/**</exclude>
+                    <exclude>io/netty/handler/codec/spdy/**</exclude>
+                    <exclude>io/netty/handler/codec/http/multipart/**</exclude>
+                    <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -729,7 +749,6 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.raftctl.Launch</mainClass>
                   <manifestEntries>
-                    <Multi-Release>true</Multi-Release>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   </manifestEntries>
                 </transformer>
