@@ -186,6 +186,8 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} incr" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} keys" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} outcome" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} export" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} import" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} txn" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} watch" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} history" ];    then _picocli_raftctl; return $?; fi
@@ -194,6 +196,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lock" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} elect" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} status" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} prompt" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} wait" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} explain" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log" ];    then _picocli_raftctl; return $?; fi
@@ -236,75 +239,81 @@ function _complete_raftctl() {
   local cmds11=(incr)
   local cmds12=(keys)
   local cmds13=(outcome)
-  local cmds14=(txn)
-  local cmds15=(watch)
-  local cmds16=(history)
-  local cmds17=(compact)
-  local cmds18=(lease)
-  local cmds19=(lock)
-  local cmds20=(elect)
-  local cmds21=(status)
-  local cmds22=(wait)
-  local cmds23=(explain)
-  local cmds24=(log)
-  local cmds25=(leader)
-  local cmds26=(member)
-  local cmds27=(cert)
-  local cmds28=(token)
-  local cmds29=(kill)
-  local cmds30=(start)
-  local cmds31=(pause)
-  local cmds32=(resume)
-  local cmds33=(partition)
-  local cmds34=(delay)
-  local cmds35=(heal)
-  local cmds36=(block)
-  local cmds37=(unblock)
-  local cmds38=(snapshot)
-  local cmds39=(recover)
-  local cmds40=(bench)
-  local cmds41=(simulate)
-  local cmds42=(torture)
-  local cmds43=(check)
-  local cmds44=(scenario)
-  local cmds45=(help)
-  local cmds46=(version)
-  local cmds47=(completion)
+  local cmds14=(export)
+  local cmds15=(import)
+  local cmds16=(txn)
+  local cmds17=(watch)
+  local cmds18=(history)
+  local cmds19=(compact)
+  local cmds20=(lease)
+  local cmds21=(lock)
+  local cmds22=(elect)
+  local cmds23=(status)
+  local cmds24=(prompt)
+  local cmds25=(wait)
+  local cmds26=(explain)
+  local cmds27=(log)
+  local cmds28=(leader)
+  local cmds29=(member)
+  local cmds30=(cert)
+  local cmds31=(token)
+  local cmds32=(kill)
+  local cmds33=(start)
+  local cmds34=(pause)
+  local cmds35=(resume)
+  local cmds36=(partition)
+  local cmds37=(delay)
+  local cmds38=(heal)
+  local cmds39=(block)
+  local cmds40=(unblock)
+  local cmds41=(snapshot)
+  local cmds42=(recover)
+  local cmds43=(bench)
+  local cmds44=(simulate)
+  local cmds45=(torture)
+  local cmds46=(check)
+  local cmds47=(scenario)
+  local cmds48=(help)
+  local cmds49=(version)
+  local cmds50=(completion)
 
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_scenario; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_check; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_torture; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_simulate; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_recover; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_unblock; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_block; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_heal; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_delay; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_partition; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_resume; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_pause; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_start; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_kill; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_token; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_cert; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_member; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_leader; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_explain; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_wait; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_status; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_elect; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_lock; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_lease; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_compact; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_history; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_watch; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_txn; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_scenario; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_check; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_torture; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_simulate; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_recover; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_unblock; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_block; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_heal; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_delay; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_partition; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_resume; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_pause; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_start; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_kill; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_token; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_cert; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_member; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_leader; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_explain; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_wait; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_prompt; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_status; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_elect; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_lock; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_lease; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_compact; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_history; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_watch; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_txn; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_import; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_export; return $?; fi
   if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_outcome; return $?; fi
   if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_keys; return $?; fi
   if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_incr; return $?; fi
@@ -329,7 +338,7 @@ function _picocli_raftctl() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="learn test-raft local-cluster with-cluster node etcd submit get put del cas incr keys outcome txn watch history compact lease lock elect status wait explain log leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
+  local commands="learn test-raft local-cluster with-cluster node etcd submit get put del cas incr keys outcome export import txn watch history compact lease lock elect status prompt wait explain log leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
   local flag_opts=""
   local arg_opts=""
 
@@ -874,8 +883,8 @@ function _picocli_raftctl_get() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--prefix' '--keys-only'"
-  local arg_opts="'-o' '--output' '--revision' '--limit' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local flag_opts="'-h' '--help' '--prefix' '--keys-only' '--raw' '--take'"
+  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
@@ -891,6 +900,12 @@ function _picocli_raftctl_get() {
       return
       ;;
     '--limit')
+      return
+      ;;
+    '--wait')
+      return
+      ;;
+    '--value')
       return
       ;;
     '--consistency')
@@ -1202,7 +1217,7 @@ function _picocli_raftctl_incr() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file' '--ttl'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1251,6 +1266,9 @@ function _picocli_raftctl_incr() {
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
+      ;;
+    '--ttl')
+      return
       ;;
   esac
   local K_pos_param_args=($(_raftctl_keys)) # 0-0 values
@@ -1416,6 +1434,154 @@ function _picocli_raftctl_outcome() {
   fi
 }
 
+# Generates completions for the options and subcommands of the `export` subcommand.
+function _picocli_raftctl_export() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '--env'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `import` subcommand.
+function _picocli_raftctl_import() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '--dry-run'"
+  local arg_opts="'-o' '--output' '--prefix' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--prefix')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "import" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
 # Generates completions for the options and subcommands of the `txn` subcommand.
 function _picocli_raftctl_txn() {
   # Get completion data
@@ -1492,7 +1658,7 @@ function _picocli_raftctl_watch() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--prefix'"
+  local flag_opts="'-h' '--help' '--prefix' '--initial' '--batch'"
   local arg_opts="'-o' '--output' '--from' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
@@ -1790,7 +1956,7 @@ function _picocli_raftctl_lock() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--wait' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--wait' '-E' '--conflict-exit-code' '--ttl' '--on-lost' '--grace' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
@@ -1805,6 +1971,9 @@ function _picocli_raftctl_lock() {
     '--wait')
       return
       ;;
+    '-E'|'--conflict-exit-code')
+      return
+      ;;
     '--ttl')
       return
       ;;
@@ -1812,6 +1981,9 @@ function _picocli_raftctl_lock() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${ACTION_option_args[@]}" ) )
       return $?
+      ;;
+    '--grace')
+      return
       ;;
     '-e'|'--endpoints')
       return
@@ -1871,7 +2043,7 @@ function _picocli_raftctl_elect() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--observe'"
-  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '--grace' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
@@ -1893,6 +2065,9 @@ function _picocli_raftctl_elect() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${ACTION_option_args[@]}" ) )
       return $?
+      ;;
+    '--grace')
+      return
       ;;
     '-e'|'--endpoints')
       return
@@ -1965,6 +2140,75 @@ function _picocli_raftctl_status() {
       ;;
     '--interval')
       return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `prompt` subcommand.
+function _picocli_raftctl_prompt() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
       ;;
     '-e'|'--endpoints')
       return

@@ -1,5 +1,5 @@
 # Builds the jar at the first run in a clone. dist/raftctl reads this file, and provides the functions
-# die, end_by, is_recent and search_java, and the variables here, jar and java_home.
+# die, end_by, install_command, is_recent and search_java, and the variables here, jar and java_home.
 
 # raftctl runs on later Javas too, but only a JDK 25 builds it.
 is_jdk_25() { is_recent "$1" && [ "$java_major" = 25 ] && [ -x "$1/bin/javac" ]; }
@@ -20,10 +20,11 @@ find_jdk() (
 build_once() {
   lock=$here/build.lock log=$here/build.log
   jdk=$(find_jdk) ||
-    die "not built yet, and the build needs a JDK 25: install one, or set JAVA25_HOME to its folder"
-  maven=mvn
-  command -v mvn >/dev/null || maven=${here%/*}/mvnw # The wrapper downloads Maven.
-  command -v "$maven" >/dev/null || die "not built yet, and mvn is not in PATH: install Maven 3.8.7 or newer"
+    die "not built yet, and the build needs a JDK 25: set JAVA25_HOME to its folder, or install one with: $(install_command)"
+  set -- mvn
+  # The wrapper downloads Maven. A download of the sources may have lost its run bit.
+  command -v mvn >/dev/null || set -- /bin/sh "${here%/*}/mvnw"
+  [ $# = 1 ] || [ -r "$2" ] || die "not built yet, and mvn is not in PATH: install Maven 3.8.7 or newer"
   waited=
   until mkdir -- "$lock" 2>/dev/null; do
     [ -d "$lock" ] || [ -w "$here" ] || die "not built yet, and the folder $here is not writable"
@@ -50,7 +51,7 @@ build_once() {
   if [ ! -f "$jar" ]; then
     echo 'raftctl: building raftctl, once …' >&2
     # Maven finds the JDK in JAVA25_HOME. It must not read our standard input.
-    if ! JAVA25_HOME=$jdk JAVA_HOME=$jdk "$maven" -B -q -f "${here%/*}/pom.xml" -Dmaven.test.skip=true \
+    if ! JAVA25_HOME=$jdk JAVA_HOME=$jdk "$@" -B -q -f "${here%/*}/pom.xml" -Dmaven.test.skip=true \
       package >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
       cat -- "$log" >&2
       rm -rf -- "$lock"

@@ -33,7 +33,7 @@ del "%~dp0build.log"
 exit /b %errorlevel%
 
 :no_java
-echo raftctl: needs a Java 25 or newer and found none: install one, or set RAFTCTL_JAVA_HOME to its folder 1>&2
+echo raftctl: needs a Java 25 or newer and found none: set RAFTCTL_JAVA_HOME to its folder, or install one with: winget install EclipseAdoptium.Temurin.25.JDK 1>&2
 exit /b 6
 
 :no_source

@@ -9,6 +9,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.NoRouteToHostException;
 import java.net.Proxy;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -35,6 +36,21 @@ public final class SingleRequest {
   }
 
   private SingleRequest() {}
+
+  /// Loads the JDK's HTTP client in the background, while the command line is parsed. It connects
+  /// to nothing.
+  public static void prepare() {
+    Runnable load =
+        () -> {
+          try (Socket unconnected = new Socket(Proxy.NO_PROXY)) {
+            var _ = URI.create("http://127.0.0.1/").toURL().openConnection(Proxy.NO_PROXY);
+            unconnected.setTcpNoDelay(true); // Creates the socket.
+          } catch (IOException e) {
+            // The first request reports it.
+          }
+        };
+    Thread.ofPlatform().daemon().name("load HTTP").start(load);
+  }
 
   /// @param address `HOST:PORT`
   /// @param path with the query

@@ -1,6 +1,7 @@
 package io.raftctl.cli;
 
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.SingleRequest;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
@@ -38,6 +39,7 @@ public final class Main {
     System.setProperty("io.netty.jfr.enabled", "false");
     // Otherwise Netty looks for a network card, and warns on standard error if there is none.
     System.setProperty("io.netty.machineId", "00:00:00:00:00:01");
+    SingleRequest.prepare();
     Long launcher = Long.getLong("raftctl.attended");
     if (launcher != null) {
       endWithParent(launcher, LAUNCHER_WATCH_DELAY_NANOS);
@@ -68,11 +70,15 @@ public final class Main {
 
   /// Ends this process once the process that waits for it was killed.
   private static void endWithParent(long parent, long delayNanos) {
+    // No lambda: the training has no parent, so Java would have to generate its class.
     Runnable watch =
-        () -> {
-          LockSupport.parkNanos(delayNanos);
-          ParentWatch.awaitEnd(parent);
-          Runtime.getRuntime().halt(KILLED);
+        new Runnable() {
+          @Override
+          public void run() {
+            LockSupport.parkNanos(delayNanos);
+            ParentWatch.awaitEnd(parent);
+            Runtime.getRuntime().halt(KILLED);
+          }
         };
     Thread.ofPlatform().name("parent watch").daemon().start(watch);
   }

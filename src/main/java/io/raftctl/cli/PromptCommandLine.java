@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Runs the commands of raftctl at the prompt, except those that make sense only in a shell and
@@ -27,6 +28,7 @@ final class PromptCommandLine implements CommandLine {
       Set.of(
           "local-cluster",
           "with-cluster",
+          "prompt",
           "node",
           "etcd",
           "scenario",
@@ -40,10 +42,31 @@ final class PromptCommandLine implements CommandLine {
           "lock",
           "elect");
 
+  /// Their parameters are keys or values, in which `~/` is ordinary text.
+  private static final Set<String> WITH_KEYS =
+      Set.of("submit", "get", "put", "del", "cas", "incr", "keys", "export", "watch", "history");
+
   private final Report report;
+
+  /// The client options for all commands; null at the prompt of a local cluster, which needs none.
+  private final @Nullable Map<String, String> inherited;
 
   /// @param shell the report of the command that opened the prompt
   PromptCommandLine(Report shell) {
+    this(shell, null);
+  }
+
+  /// Commands get the time limit and the identity of the one that opened the prompt.
+  static PromptCommandLine withOptionsOf(Report shell, CommandSpec opener) {
+    Map<String, String> options = new TreeMap<>();
+    for (String name : List.of("--timeout", "--token-file", "--user", "--password-file")) {
+      opener.findOption(name).stringValues().forEach(value -> options.put(name, value));
+    }
+    return new PromptCommandLine(shell, options);
+  }
+
+  private PromptCommandLine(Report shell, @Nullable Map<String, String> inherited) {
+    this.inherited = inherited;
 
     List<String> verbs = new ArrayList<>(names());
     verbs.add("help");
@@ -64,11 +87,6 @@ final class PromptCommandLine implements CommandLine {
   }
 
   @Override
-  public String summary(String name) {
-    return Help.summary(Subcommands.spec(name));
-  }
-
-  @Override
   public List<String> choices(String name) {
     List<String> choices = new ArrayList<>();
     for (PositionalParamSpec parameter : Subcommands.spec(name).positionalParameters()) {
@@ -84,7 +102,9 @@ final class PromptCommandLine implements CommandLine {
       List<String> words, List<String> endpoints, int slow, @Nullable TlsIdentity certificates) {
     Console console = report.console();
     Map<String, String> environment = new TreeMap<>(console.env());
-    if (words.stream().noneMatch(word -> word.startsWith("-e") || word.startsWith("--endpoints"))) {
+    boolean namesCluster =
+        words.stream().anyMatch(word -> word.startsWith("-e") || word.startsWith("--endpoints"));
+    if (inherited == null && !namesCluster) {
       // The user may have set them for another cluster.
       environment.keySet().removeAll(ClientCredentials.VARIABLES);
     }
@@ -92,10 +112,43 @@ final class PromptCommandLine implements CommandLine {
     environment.put(Endpoints.PROMPT_SLOW_VARIABLE, String.valueOf(slow));
     Console now = console.withEnvironment(environment).withCertificates(certificates);
     try {
-      return new Raftctl(now).run(words).code();
+      return new Raftctl(now).run(withHome(namesCluster ? words : withInherited(words))).code();
     } finally {
       console.out().flush();
     }
+  }
+
+  private List<String> withInherited(List<String> words) {
+    List<String> all = new ArrayList<>(words);
+    if (inherited != null) {
+      CommandSpec spec = Subcommands.spec(words.getFirst());
+      inherited.forEach(
+          (name, value) -> {
+            if (spec.findOption(name) != null
+                && words.stream().noneMatch(word -> word.startsWith(name))) {
+              all.add(1, name + "=" + value);
+            }
+          });
+    }
+    return all;
+  }
+
+  /// Expands `~/` in the names of files.
+  private List<String> withHome(List<String> words) {
+    List<String> expanded = new ArrayList<>(words);
+    for (int at = 1; at < words.size(); at++) {
+      String before = words.get(at - 1);
+      if (before.matches("--.*file|--tls-.*")
+          || !(WITH_KEYS.contains(words.getFirst()) || before.equals("--prefix"))) {
+        expanded.set(at, report.console().withHome(words.get(at)));
+      }
+    }
+    return expanded;
+  }
+
+  @Override
+  public void warn(String message) {
+    report.warn("ambiguous", message);
   }
 
   @Override

@@ -34,11 +34,25 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Raftctl {
   /// Matches spans of time, too, so that a negative one is reported as a wrong value and not as an
   /// unknown option.
-  private static final Pattern NUMBER = Pattern.compile("-[0-9]+(\\.[0-9]+)?(ms|s|m|h)?");
+  private static final Pattern NUMBER = Pattern.compile("-[0-9]+(\\.[0-9]+)?(ms|s|m|h|d)?");
 
   /// The options with which other tools choose the format of their output.
   private static final List<String> OTHER_OUTPUT_OPTIONS =
       List.of("--json", "--format", "--write-out", "-w");
+
+  private static final List<String> LEADING_OPTIONS =
+      List.of(
+          "-e",
+          "--endpoints",
+          "--timeout",
+          "-o",
+          "--output",
+          "--tls-ca",
+          "--tls-cert",
+          "--tls-key",
+          "--token-file",
+          "--user",
+          "--password-file");
 
   private final Console console;
 
@@ -46,8 +60,9 @@ public final class Raftctl {
     this.console = console;
   }
 
-  /// @param arguments without the program's name
-  public ExitCode run(List<String> arguments) {
+  /// @param written the arguments without the program's name
+  public ExitCode run(List<String> written) {
+    List<String> arguments = withCommandFirst(written);
     if (arguments.isEmpty()) {
       Help.print(console.err());
       return ExitCode.USAGE;
@@ -65,8 +80,38 @@ public final class Raftctl {
     }
     Report report = OutputOptions.report(console, rest);
     return name.startsWith("-")
-        ? report.misused("options come after the command", "see 'raftctl help'")
+        ? report.misused(
+            LEADING_OPTIONS.contains(optionName(name))
+                ? "the command is missing"
+                : "only client options, such as -e, may come before the command",
+            "see 'raftctl help'")
         : unknown(name, report);
+  }
+
+  /// Client options may come before the command, as for etcdctl. Endpoints without a command open
+  /// the prompt, as for redis-cli.
+  private static List<String> withCommandFirst(List<String> arguments) {
+    int end = 0;
+    boolean hasEndpoints = false;
+    while (end < arguments.size() && LEADING_OPTIONS.contains(optionName(arguments.get(end)))) {
+      String name = optionName(arguments.get(end));
+      hasEndpoints |= name.equals("-e") || name.equals("--endpoints");
+      end += name.equals(arguments.get(end)) ? 2 : 1;
+    }
+    List<String> ordered = new ArrayList<>(arguments);
+    if (end < arguments.size()) {
+      ordered.addFirst(ordered.remove(end));
+    } else if (hasEndpoints) {
+      ordered.addFirst("prompt");
+    }
+    return ordered;
+  }
+
+  /// An option without its attached value.
+  private static String optionName(String argument) {
+    return argument.startsWith("--")
+        ? argument.split("=", 2)[0]
+        : argument.substring(0, Math.min(2, argument.length()));
   }
 
   static ExitCode unknown(String name, Report report) {
@@ -115,11 +160,26 @@ public final class Raftctl {
       Throwable cause = e.getCause();
       throw cause == null || isRefusal(cause) ? misused(spec.name(), e) : internalError(cause);
     }
+    if (parser.isUsageHelpRequested()) {
+      refuseHelpAsData(spec, arguments);
+    }
     List<String> own = arguments.subList(0, arguments.size() - ChildCommand.wordCount(spec));
     if (!parser.isUsageHelpRequested() && !own.stream().allMatch(RawText::isText)) {
       throw ClusterException.usage("an argument is not UTF-8 text", bytesAdvice(spec.name()));
     }
     return parser;
+  }
+
+  /// In `put K -h` and `lock NAME df -h`, the help with exit code 0 would look like a success.
+  private static void refuseHelpAsData(CommandSpec spec, List<String> arguments) {
+    boolean followsKey =
+        List.of("put", "cas", "incr", "submit").contains(spec.name())
+            && !spec.positionalParameters().getFirst().stringValues().isEmpty();
+    if (followsKey || (ChildCommand.wordCount(spec) > 0 && !arguments.contains("--"))) {
+      throw ClusterException.usage(
+          spec.name() + ": nothing was done, because an argument asks for the help",
+          "put -- before arguments that start with '-', or " + helpHint(spec.name()));
+    }
   }
 
   private static String bytesAdvice(String command) {
@@ -144,7 +204,7 @@ public final class Raftctl {
 
   private static boolean isOption(CommandSpec spec, String argument) {
     for (String name : optionNames(spec)) {
-      boolean isShort = name.length() == 2;
+      boolean isShort = name.length() == 2 && spec.findOption(name).arity().max() > 0;
       if (argument.equals(name) || argument.startsWith(isShort ? name : name + "=")) {
         return true;
       }

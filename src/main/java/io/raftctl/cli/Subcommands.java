@@ -1,6 +1,8 @@
 package io.raftctl.cli;
 
 import io.raftctl.cli.bench.BenchCommand;
+import io.raftctl.cli.bulk.ExportCommand;
+import io.raftctl.cli.bulk.ImportCommand;
 import io.raftctl.cli.cert.CertCommand;
 import io.raftctl.cli.check.CheckCommand;
 import io.raftctl.cli.command.Subcommand;
@@ -11,6 +13,7 @@ import io.raftctl.cli.learn.LearnCommand;
 import io.raftctl.cli.local.BreakCommand;
 import io.raftctl.cli.local.KeepFaultsCommand;
 import io.raftctl.cli.local.LocalClusterCommand;
+import io.raftctl.cli.local.PromptCommand;
 import io.raftctl.cli.local.WithClusterCommand;
 import io.raftctl.cli.log.LogCommand;
 import io.raftctl.cli.log.RecoverCommand;
@@ -59,12 +62,15 @@ final class Subcommands {
           new Group(
               "Use a cluster",
               List.of("submit", "get", "put", "del", "cas", "incr", "keys", "outcome")),
+          new Group("Copy many keys", List.of("export", "import")),
           new Group(
               "Use revisions and leases",
               List.of("txn", "watch", "history", "compact", "lease", "lock", "elect")),
           new Group(
               "Inspect and operate it",
-              List.of("status", "wait", "explain", "log", "leader", "member", "cert", "token")),
+              List.of(
+                  "status", "prompt", "wait", "explain", "log", "leader", "member", "cert",
+                  "token")),
           new Group(
               "Break a cluster",
               List.of(
@@ -99,6 +105,9 @@ final class Subcommands {
           case "del" -> new DelCommand();
           case "cas", "incr" -> new WriteCommand(name);
           case "keys" -> new KeysCommand();
+          case "export" -> new ExportCommand();
+          case "import" -> new ImportCommand();
+          case "prompt" -> new PromptCommand(PromptCommandLine::withOptionsOf);
           case "outcome" -> new OutcomeCommand();
           case "txn" -> new TxnCommand();
           case "watch" -> new WatchCommand();

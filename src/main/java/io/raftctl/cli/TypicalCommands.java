@@ -7,11 +7,13 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.Endpoints;
+import io.raftctl.system.UserProgram;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -31,6 +33,7 @@ final class TypicalCommands {
           List.of("cas", "k", "v", "w", "-o", "json"),
           List.of("incr", "n", "-1"),
           List.of("del", "k"),
+          List.of("get", "n", "--take"),
           List.of("keys"),
           List.of("submit", "put", "k", "two words"),
           List.of("submit", "no such command"),
@@ -54,6 +57,9 @@ final class TypicalCommands {
     Raftctl raftctl = new Raftctl(console);
     awaitLeader(raftctl, LEADER_TIME_MAX);
     COMMANDS.forEach(raftctl::run);
+    List<String> lock = new ArrayList<>(List.of("lock", "job", "--"));
+    lock.addAll(UserProgram.doingNothing());
+    raftctl.run(lock);
   }
 
   /// Without a leader, each command would only wait for one, and the cache would lack the classes

@@ -197,35 +197,33 @@ public final class ClusterClient {
     Retries.Step step = retries.begin(answered, System.nanoTime());
     answered = null;
     while (true) {
-      switch (step) {
-        case Retries.Search(String cluster) ->
-            step = retries.searched(search.apply(cluster), System.nanoTime());
-        case Retries.Send(Found to, long limit) -> {
-          try {
-            T result =
-                call.apply(
-                    new NodeClient(
-                        to.node(),
-                        endpoints.credentials(),
-                        new Deadline(limit),
-                        new Deadline(retries.deadlineNanos())));
-            answered = isSeries ? to : null;
-            return result;
-          } catch (AttemptException e) {
-            step = retries.failed(e.failure(), System.nanoTime());
-          }
+      // A switch over types makes Java generate a class, which would delay each command.
+      if (step instanceof Retries.Search(String cluster)) {
+        step = retries.searched(search.apply(cluster), System.nanoTime());
+      } else if (step instanceof Retries.Send(Found to, long limit)) {
+        try {
+          T result =
+              call.apply(
+                  new NodeClient(
+                      to.node(),
+                      endpoints.credentials(),
+                      new Deadline(limit),
+                      new Deadline(retries.deadlineNanos())));
+          answered = isSeries ? to : null;
+          return result;
+        } catch (AttemptException e) {
+          step = retries.failed(e.failure(), System.nanoTime());
         }
-        case Retries.Pause(Duration time) -> {
-          if (!pause(time)) {
-            throw new ClusterException(retries.interrupted().problem());
-          }
-          step = retries.paused(System.nanoTime());
+      } else if (step instanceof Retries.Pause(Duration time)) {
+        if (!pause(time)) {
+          throw new ClusterException(retries.interrupted().problem());
         }
-        case Retries.GiveUp(Problem problem) -> {
-          boolean doubtsEndpoints =
-              problem.code() == ErrorCode.UNAVAILABLE || problem.code() == ErrorCode.USAGE;
-          throw new ClusterException(doubtsEndpoints ? endpoints.helped(problem) : problem);
-        }
+        step = retries.paused(System.nanoTime());
+      } else {
+        Problem problem = ((Retries.GiveUp) step).problem();
+        boolean doubtsEndpoints =
+            problem.code() == ErrorCode.UNAVAILABLE || problem.code() == ErrorCode.USAGE;
+        throw new ClusterException(doubtsEndpoints ? endpoints.helped(problem) : problem);
       }
     }
   }

@@ -180,8 +180,8 @@ public record Endpoints(
   }
 
   /// The hint if no node runs at the default address. It names the local cluster of this folder.
-  /// Writes and scripts never use that cluster by themselves: if the node at the default address is
-  /// down, its clients must not go on with another cluster.
+  /// Without a terminal, commands never use that cluster by themselves: if the node at the default
+  /// address is down, its clients must not go on with another cluster.
   private String nameOne() {
     Endpoints local = inThisFolder();
     if (local != null) {
@@ -212,7 +212,8 @@ public record Endpoints(
     List<Address> all = new ArrayList<>();
     for (String element : lists.stream().flatMap(list -> elements(list).stream()).toList()) {
       try {
-        all.add(Address.parseEndpoint(element));
+        all.add(
+            Address.parseEndpoint(element.startsWith(":") ? DEFAULT.host() + element : element));
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
       }

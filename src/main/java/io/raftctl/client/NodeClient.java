@@ -35,6 +35,9 @@ public final class NodeClient {
   /// it does not, there is still time to ask the next leader within the default limit of 5 seconds.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
 
+  /// Nodes refuse a longer time limit.
+  private static final Duration REQUEST_TIME_MAX = Duration.ofMinutes(10);
+
   /// Reads an answer.
   public interface Parser<T> {
     /// Null for an answer of another shape.
@@ -207,7 +210,7 @@ public final class NodeClient {
   }
 
   /// Requests an answer that is read while it arrives. The caller closes it.
-  public InputStream stream(String path, byte[] body) {
+  public InputStream stream(String path, byte @Nullable [] body) {
     return body(new Exchange(address, credentials, path, body, deadline).stream().await());
   }
 
@@ -236,7 +239,7 @@ public final class NodeClient {
   /// The fields of a request, with a time limit that ends a little before `limit`, so that the
   /// answer arrives.
   static JsonObject timed(Deadline limit, Map<String, ?> fields) {
-    long millis = limit.remaining().toMillis();
+    long millis = limit.atMost(REQUEST_TIME_MAX).remaining().toMillis();
     JsonObject request = new JsonObject(fields);
     request.put("timeoutMillis", Math.max(1, millis - Math.min(millis / 4, 200)));
     return request;

@@ -15,11 +15,11 @@ public sealed interface Outcome {
   ///
   /// @throws ClusterException if it was not applied, or if that is unknown
   default Done orThrow() {
-    return switch (this) {
-      case Done done -> done;
-      case NotApplied refused -> throw new ClusterException(refused.problem());
-      case Indeterminate unknown -> throw new ClusterException(unknown.problem());
-    };
+    if (this instanceof Done done) {
+      return done;
+    }
+    throw new ClusterException(
+        this instanceof NotApplied refused ? refused.problem() : ((Indeterminate) this).problem());
   }
 
   /// The command was committed and applied once, or the read was answered. If the command was sent

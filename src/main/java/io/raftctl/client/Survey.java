@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,9 @@ final class Survey<T> implements AutoCloseable {
   /// The number of these requests, which are sent at regular intervals. One may fail because a
   /// single packet was lost.
   private static final int FROZEN_REQUESTS = 4;
+
+  /// The time for a status that only improves an error message.
+  private static final Duration HINT_TIME_MAX = Duration.ofMillis(500);
 
   private record Arrival(Address node, Exchange.Result result) {}
 
@@ -82,7 +86,28 @@ final class Survey<T> implements AutoCloseable {
         }
       }
     }
-    return search.result();
+    return search.areAllCutOff()
+            && search.result() instanceof LeaderSearch.NotFound(Problem problem)
+        ? new LeaderSearch.NotFound(problem.orHint(wayToLeader(endpoints)))
+        : search.result();
+  }
+
+  /// A blocked node still reports the status of the others. The client does not go to their leader
+  /// by itself, because demos show the failure.
+  private static String wayToLeader(Endpoints cutOff) {
+    try {
+      ClusterStatus status = status(cutOff, Deadline.after(HINT_TIME_MAX));
+      return Optional.ofNullable(status.leader())
+          .flatMap(status::node)
+          .filter(leader -> leader.address() != null)
+          .map(
+              leader ->
+                  "it is cut off from the leader, node %s, which -e %s reaches"
+                      .formatted(leader.id(), leader.address()))
+          .orElse("");
+    } catch (ClusterException e) {
+      return "";
+    }
   }
 
   /// The first endpoint whose node is `wanted`.

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class CommandMark {
   /// The maximum number of times that [#kill] looks for processes that were started meanwhile.
   private static final int KILL_ROUNDS_MAX = 10;
 
-  private final String mark = UUID.randomUUID().toString();
+  private final String mark = HexFormat.of().toHexDigits(SystemRandom.nextLong());
 
   /// The variables of a command, with the mark. The marks of outer commands stay.
   public Map<String, String> addedTo(Map<String, String> variables) {

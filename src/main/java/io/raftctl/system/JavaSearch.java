@@ -1,12 +1,15 @@
 package io.raftctl.system;
 
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 
 /**
  * Finds a Java that is new enough. It looks in the folders that {@code dist/raftctl} searches, and
@@ -56,8 +59,36 @@ public final class JavaSearch {
             "%s=%s has no Java %d or newer; set it to the folder of such a Java, or unset" + " it",
             CHOICE, chosen, JAVA_MIN)
         : String.format(
-            "needs Java %d or newer, and this is %s: install one, or set %s to its folder",
-            JAVA_MIN, version, CHOICE);
+            "needs Java %d or newer, and this is %s: set %s to its folder, or install one with: %s",
+            JAVA_MIN, version, CHOICE, installCommand(systemName()));
+  }
+
+  /** The name of the system; on Linux, the distribution with its version, such as debian:13. */
+  private static String systemName() {
+    Properties release = new Properties();
+    try (InputStream in = new FileInputStream("/etc/os-release")) {
+      release.load(in);
+    } catch (IOException e) {
+      return System.getProperty("os.name");
+    }
+    return (release.getProperty("ID") + ":" + release.getProperty("VERSION_ID", ""))
+        .replace("\"", "");
+  }
+
+  /** The launcher has the same table. */
+  static String installCommand(String system) {
+    if (system.matches("debian:(1[3-9])?|ubuntu:2[2-9].*")) {
+      return "sudo apt install openjdk-25-jdk-headless";
+    } else if (system.matches("(fedora|rhel|rocky|almalinux):.*")) {
+      return "sudo dnf install java-25-openjdk-devel";
+    } else if (system.startsWith("alpine:")) {
+      return "apk add openjdk25-jdk";
+    } else if (system.startsWith("Mac")) {
+      return "brew install --cask temurin@25";
+    } else if (system.startsWith("Windows")) {
+      return "winget install EclipseAdoptium.Temurin.25.JDK";
+    }
+    return "curl -s https://get.sdkman.io | bash && bash -ic 'sdk install java 25-tem'";
   }
 
   private static boolean isSet(String chosen) {

@@ -48,10 +48,19 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
     return ofScript(script + code, Map.of());
   }
 
+  /// The words of a program that succeeds on this system, whatever `PATH` is.
+  public static List<String> doingNothing() {
+    return OperatingSystem.WINDOWS.isCurrent()
+        ? ofScript("exit 0", Map.of()).words
+        : List.of("/bin/sh", "-c", ":");
+  }
+
   /// Does the slow part of the first start in the background.
   public static void prepare() {
     if (IS_LINUX) {
-      Thread.ofPlatform().daemon().start(() -> Libc.call("getpid"));
+      Thread.ofPlatform()
+          .daemon()
+          .start(() -> new Spawn(new UserProgram(List.of(), Map.of(), Path.of(""))).close());
     }
   }
 

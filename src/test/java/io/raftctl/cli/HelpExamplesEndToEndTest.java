@@ -63,7 +63,7 @@ class HelpExamplesEndToEndTest {
       nodes.start("n" + id, "--id=" + id, "--http=" + http(id), "--faults", "--peers=" + peers());
     }
     nodes.awaitLeader();
-    String lines = "put greeting hello\n" + "incr n\n".repeat(150);
+    String lines = "put greeting hello\nput app/COLOUR red\n" + "incr n\n".repeat(150);
     nodes.command("submit", "-", "--timeout=1m").reading(lines).run().assertExit(0);
 
     examples()

@@ -40,7 +40,8 @@ class UsageTest {
         "get k --json          | get: unknown option '--json'; use -o json for JSON",
         "get k --write-out=json | get: unknown option '--write-out=json'; use -o json for JSON",
         "get k --timout=5s     | get: unknown option '--timout=5s'; did you mean '--timeout'?",
-        "-o json               | options come after the command; see 'raftctl help'",
+        "-o json               | the command is missing",
+        "--prefix get k        | only client options, such as -e, may come before",
         "status --wach         | status: unknown option '--wach'; did you mean '--watch'?",
         "put k -v              | put: unknown option '-v'; put -- before arguments that start with"
             + " '-'",
@@ -81,7 +82,7 @@ class UsageTest {
         "member add 4=a:1 4=b:1 | 'member add' names a node twice; name each id once",
         "member replace 2 4=x  | 'x' is not an address, such as 127.0.0.1:8080; see",
         "explain node          | explain node needs the id of a node",
-        "elect e --observe --ttl 5s | --observe does not take --value, --ttl or --on-lost",
+        "elect e --observe --ttl 5s | --observe does not take --value, --ttl, --on-lost",
         "completion tcsh       | completion: unknown shell 'tcsh'; use bash, zsh or fish",
         "node --id a/b         | --id: 'a/b' is not a node id",
         "node --listen x       | --listen: 'x' is not an address",

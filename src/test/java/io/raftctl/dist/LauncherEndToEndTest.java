@@ -438,7 +438,9 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @Test
     void wrapperBuildsTheJarWithoutMaven() throws Exception {
-      Files.move(temp.resolve("bin/mvn"), launcher.getParent().resolveSibling("mvnw"));
+      Path wrapper =
+          Files.move(temp.resolve("bin/mvn"), launcher.getParent().resolveSibling("mvnw"));
+      assertThat(wrapper.toFile().setExecutable(false, false)).as("as in some downloads").isTrue();
       for (String tool : List.of("mkdir", "rm", "cp", "sleep")) {
         Files.createSymbolicLink(temp.resolve("bin").resolve(tool), Path.of("/bin", tool));
       }

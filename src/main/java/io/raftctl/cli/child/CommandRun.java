@@ -11,6 +11,7 @@ import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,13 +26,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If a signal ends this process first, the command is [ended][#end]. Any thread may call.
 public final class CommandRun {
-  /// The time that a command has to end by itself after a signal.
-  private static final int END_SECONDS_MAX = 5;
+  /// The usual time that a command has to end by itself after a signal.
+  public static final Duration GRACE = Duration.ofSeconds(5);
 
   // The exit codes of shells.
   private static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
 
+  private final Duration grace;
   private final CommandMark mark = new CommandMark();
   private final AtExit atExit = new AtExit("end-command", this::end);
   private volatile @Nullable Process process;
@@ -43,6 +45,14 @@ public final class CommandRun {
 
   /// Whether [#end] was called. The command does not start afterwards.
   private boolean ended;
+
+  public CommandRun() {
+    this(GRACE);
+  }
+
+  public CommandRun(Duration grace) {
+    this.grace = grace;
+  }
 
   /// Runs a command for an event, and waits until it ends.
   ///
@@ -154,7 +164,7 @@ public final class CommandRun {
   }
 
   /// Sends SIGTERM to the command and to all processes that it has started. Kills them if some
-  /// still run after [#END_SECONDS_MAX] seconds. A second call only waits for the end of the first.
+  /// still run after the grace period. A second call only waits for the end of the first.
   ///
   /// A shell does not pass the signal on to the program that it runs: it ends at once, or with a
   /// trap after that program. So that program gets the signal, too. Processes that have got a
@@ -170,7 +180,7 @@ public final class CommandRun {
     CompletableFuture<?>[] ends =
         all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new);
     try {
-      CompletableFuture.allOf(ends).get(END_SECONDS_MAX, TimeUnit.SECONDS);
+      CompletableFuture.allOf(ends).get(grace.toMillis(), TimeUnit.MILLISECONDS);
       return;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

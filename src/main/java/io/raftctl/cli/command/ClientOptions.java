@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The cluster and the time limit: `-e` and `--timeout`.
@@ -27,7 +28,6 @@ public final class ClientOptions {
   private final OptionSpec timeout;
   private final TlsOptions tls;
   private final IdentityOptions token;
-  private final boolean onlyReads;
 
   public ClientOptions(Syntax syntax) {
     this(syntax, TIMEOUT, "the command");
@@ -36,6 +36,11 @@ public final class ClientOptions {
   /// @param standard the time limit without `--timeout`
   /// @param limited the thing that the limit applies to, for the help
   public ClientOptions(Syntax syntax, Duration standard, String limited) {
+    this(syntax, standard, limited, Durations::parse);
+  }
+
+  private ClientOptions(
+      Syntax syntax, Duration standard, String limited, ITypeConverter<Duration> times) {
     this.standard = standard;
     endpoints =
         syntax.repeated(
@@ -47,30 +52,20 @@ public final class ClientOptions {
         syntax.duration(
             "--timeout",
             // A format with a number would load the data of the locale, and delay each command.
-            "Time limit of " + limited + " (default: " + standard.toSeconds() + "s).");
+            "Time limit of " + limited + " (default: " + standard.toSeconds() + "s).",
+            times);
     tls = new TlsOptions(syntax);
     token = new IdentityOptions(syntax);
-    onlyReads = false;
-  }
-
-  private ClientOptions(ClientOptions options, boolean onlyReads) {
-    standard = options.standard;
-    endpoints = options.endpoints;
-    timeout = options.timeout;
-    tls = options.tls;
-    token = options.token;
-    this.onlyReads = onlyReads;
   }
 
   /// For a command that runs until it is stopped. The time limit applies to each of its requests.
   public static ClientOptions ofEndlessCommand(Syntax syntax) {
-    return new ClientOptions(syntax, TIMEOUT, "each request");
+    return new ClientOptions(syntax, TIMEOUT, "each request", Durations::parseLong);
   }
 
-  /// The same options for a command that only reads. At a terminal, it uses the local cluster of
-  /// this folder if no endpoint is given and the default one does not answer.
-  public ClientOptions forReading() {
-    return new ClientOptions(this, true);
+  /// For a command that waits for a condition.
+  public static ClientOptions ofWaitingCommand(Syntax syntax, Duration standard) {
+    return new ClientOptions(syntax, standard, "the command", Durations::parseLong);
   }
 
   /// @throws IOException if the local cluster's file cannot be read
@@ -101,12 +96,15 @@ public final class ClientOptions {
     return found.with(credentials);
   }
 
+  /// At a terminal, the local cluster of this folder replaces a default endpoint that does not
+  /// answer.
   private Endpoints find(Console console) throws IOException {
     Endpoints found =
         Options.read(
             () -> Endpoints.find(Options.all(endpoints), console.env(), console.directory()));
-    Endpoints local = onlyReads ? found.inThisFolder() : null;
-    if (local == null || !console.isTerminal() || accepts(Endpoints.DEFAULT)) {
+    Endpoints local =
+        found.directory() != null && console.isAttended() ? found.inThisFolder() : null;
+    if (local == null || accepts(Endpoints.DEFAULT)) {
       return found;
     }
     console

@@ -2,12 +2,30 @@ package io.raftctl.cli.command;
 
 import io.raftctl.api.FaultLimits;
 import io.raftctl.lab.script.Times;
+import io.raftctl.store.request.Lease;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The times that options take, within their limits: `300ms`, `5s`, `1.5s`, `2m`.
 public final class Durations {
+  private static final String YEAR = "365d";
+
   private Durations() {}
+
+  /// A time to live. Leases round it up to whole seconds.
+  public static Duration parseTtl(String text) {
+    return parse(text, Lease.TTL_SECONDS_MIN + "s", YEAR, "30s, 5m or 12h");
+  }
+
+  /// The time limit of a command that may run for long.
+  public static Duration parseLong(String text) {
+    return parse(text, YEAR);
+  }
+
+  /// A time to wait for something. Zero means a single attempt.
+  public static Duration parseWait(String text) {
+    return text.equals("0") ? Duration.ZERO : parse(text, "0s", YEAR, "30s, 5m or 12h");
+  }
 
   /// Declares the option `--for` of a fault.
   public static OptionSpec ofFault(Syntax syntax) {
@@ -38,8 +56,8 @@ public final class Durations {
         "'%s' is not a duration from %s to %s, such as %s".formatted(text, min, max, examples));
   }
 
-  /// @return 0 if the text is not a duration
+  /// @return -1 if the text is not a duration
   private static long millis(String text) {
-    return Times.parse(text).map(Duration::toMillis).orElse(0L);
+    return Times.parse(text).map(Duration::toMillis).orElse(-1L);
   }
 }

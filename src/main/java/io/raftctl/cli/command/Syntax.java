@@ -17,6 +17,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 ///
 /// An option with a short and a long name has a comma between them: `-n,--nodes`.
 public final class Syntax {
+  private static final Map<String, String> SYNONYMS =
+      Map.of("list", "ls", "rm", "remove", "remove", "rm");
+
   private final CommandSpec spec = CommandSpec.create();
 
   /// The current name of each option that had another one in an earlier release.
@@ -198,7 +201,9 @@ public final class Syntax {
         : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();
   }
 
-  private static String chosen(String label, List<String> words, String text) {
+  private static String chosen(String label, List<String> words, String written) {
+    String synonym = SYNONYMS.getOrDefault(written, written);
+    String text = words.contains(synonym) && !words.contains(written) ? synonym : written;
     if (!words.contains(text)) {
       throw new IllegalArgumentException(
           "unknown %s '%s'; use %s"

@@ -37,7 +37,7 @@ public final class ExplainCommand extends Subcommand {
           "TIME",
           "With --from: the time in the recorded run, as 450ms or 12.3s (default: its end).",
           RunTime::parse);
-  private final ClientOptions client = new ClientOptions(syntax).forReading();
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
   protected String help() {

@@ -13,19 +13,15 @@ import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
-import io.raftctl.lab.repl.Prompt;
 import io.raftctl.lab.script.CommandLine;
-import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.ProcessCluster;
 import io.raftctl.lab.script.ScriptRunner;
 import io.raftctl.lab.script.ShellFaults;
-import io.raftctl.lab.script.Transcript;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -195,16 +191,14 @@ final class ClusterSession {
       LocalCluster cluster, Input input, String farewell, String outcome, SessionPages pages)
       throws IOException {
     BufferedReader lines = input.lines();
-    Transcript transcript = new Transcript();
     PrintStream out = report.console().out();
-    PrintStream err = report.console().err();
-    PrintStream errors = lines == null ? transcript.over(err) : transcript.heldBack();
-    Report recorded =
-        new Report(report.console().writing(transcript.over(out), errors), report.json());
-    CommandLine commands = commandLine.apply(recorded);
-    ProcessCluster nodes = new ProcessCluster(cluster, commands, pages);
-    Interpreter interpreter = new Interpreter(nodes, commands::report, recorded.console().out());
-    ScriptRunner script = new ScriptRunner(interpreter::run, out, err, transcript, _ -> {});
+    PromptLines session =
+        new PromptLines(
+            report,
+            lines == null,
+            commandLine,
+            commands -> new ProcessCluster(cluster, commands, pages));
+    ScriptRunner script = session.script();
     if (lines == null) {
       describe(cluster, pages.address(), out);
       report.line("help lists the commands; " + farewell);
@@ -221,8 +215,7 @@ final class ClusterSession {
       }
       return ExitCode.of(code);
     }
-    Path history = ClusterRegistry.stateFolder(report.console().env()).resolve("history");
-    new Prompt(interpreter, script, history).run();
+    session.prompt();
     return ExitCode.DONE;
   }
 

@@ -52,6 +52,12 @@ final class LocalClusterOption {
     if (directory != null) {
       return one(new ClusterDirectory(directory).read().stream().toList(), none);
     }
+    Endpoints nearby = console.isAttended() ? endpoints.inThisFolder() : null;
+    Path ofFolder = nearby == null ? null : nearby.localCluster();
+    if (ofFolder != null) {
+      console.err().println("raftctl: using the local cluster in " + ofFolder);
+      return one(new ClusterDirectory(ofFolder).read().stream().toList(), none);
+    }
     if (endpoints.directory() != null) { // Nothing has named a node.
       List<ClusterDescription> all = registry.list();
       List<ClusterDescription> detached =

@@ -100,7 +100,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
 
   @Override
   public String save(String name, @Nullable Duration last) {
-    Path file = console.directory().resolve(name);
+    Path file = console.directory().resolve(console.withHome(name));
     ClusterPage page = new ClusterPage();
     try {
       PageFile.requireWritable(file);

@@ -68,6 +68,7 @@ final class CommittedCommands {
 
   /// Runs until this thread is interrupted, the output is closed, or no node can continue the log.
   private void follow(LogFeed feed) {
+    report.console().exitWithReader();
     while (!report.console().isClosed() && !Thread.currentThread().isInterrupted()) {
       try {
         feed.next(FOLLOW_WAIT).forEach(this::show);

@@ -35,7 +35,7 @@ public final class LogCommand extends Subcommand {
   private final OptionSpec all =
       syntax.flag(
           "--all", "Also show no-op and configuration entries; with dump, overwritten ones.");
-  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax).forReading();
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   @Override
   protected String help() {

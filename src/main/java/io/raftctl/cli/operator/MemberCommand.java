@@ -63,8 +63,7 @@ public final class MemberCommand extends Subcommand {
       throw ClusterException.usage(
           "'member " + wanted + "' " + (words.isEmpty() ? needed : "takes no arguments"), "");
     }
-    AdminClient cluster =
-        (wanted.equals("ls") ? client.forReading() : client).admin(report.console());
+    AdminClient cluster = client.admin(report.console());
     List<String> ids = cluster.ids(words);
     Members members =
         switch (wanted) {

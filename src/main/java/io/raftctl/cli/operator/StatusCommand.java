@@ -46,7 +46,7 @@ public final class StatusCommand extends Subcommand {
   private final OptionSpec watch = syntax.flag("--watch", "Refresh until Ctrl-C.");
   private final OptionSpec interval =
       syntax.duration("--interval", "Time between two refreshes (default: 1s).");
-  private final ClientOptions client = new ClientOptions(syntax).forReading();
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
   protected String help() {

@@ -77,7 +77,7 @@ public final class TokenCommand extends Subcommand {
     return switch (wanted) {
       case "create" -> create(report);
       case "revoke" -> revoke(words, report);
-      default -> print(client.forReading().admin(report.console()).tokens(), report);
+      default -> print(client.admin(report.console()).tokens(), report);
     };
   }
 

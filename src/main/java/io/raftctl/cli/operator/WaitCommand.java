@@ -35,8 +35,7 @@ public final class WaitCommand extends Subcommand {
 
   private final PositionalParamSpec condition =
       syntax.parameter("0", "1", "CONDITION", "leader, converged or index:N.");
-  private final ClientOptions client =
-      new ClientOptions(syntax, TIMEOUT, "the command").forReading();
+  private final ClientOptions client = ClientOptions.ofWaitingCommand(syntax, TIMEOUT);
 
   @Override
   protected String help() {
@@ -110,7 +109,8 @@ public final class WaitCommand extends Subcommand {
     }
     if (!wanted.matches("index:[0-9]{1,18}")) {
       throw ClusterException.usage(
-          "'" + wanted + "' is not a condition", "use leader, converged or index:N");
+          "'" + wanted + "' is not a condition",
+          "use leader, converged or index:N; for a key, use 'raftctl get K --wait TIME'");
     }
     long index = Long.parseLong(wanted.substring("index:".length()));
     return status -> {

@@ -7,6 +7,7 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
@@ -46,8 +47,9 @@ public final class ElectCommand extends Subcommand {
       syntax.duration(
           "--ttl",
           "Elect another leader after this time if a host dies (default: 10s).",
-          StoreOptions::parseTtl);
+          Durations::parseTtl);
   private final OptionSpec onLost = OnLost.option(syntax, "election");
+  private final OptionSpec grace = GuardedCommand.graceOption(syntax);
   private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   /// @param exit ends this process with an exit code of the command
@@ -82,13 +84,16 @@ public final class ElectCommand extends Subcommand {
       return report.misused("elect needs a command or --observe", "put a command after --");
     }
     if (Options.isSet(observe)
-        && Stream.of(value, ttl, onLost).anyMatch(it -> it.getValue() != null)) {
+        && Stream.of(value, ttl, onLost, grace).anyMatch(it -> it.getValue() != null)) {
       return report.misused(
-          "--observe does not take --value, --ttl or --on-lost",
+          "--observe does not take --value, --ttl, --on-lost or --grace",
           "they are for hosts that can be elected");
     }
     StoreClient store = new StoreClient(client.client(report.console()));
     if (Options.isSet(observe)) {
+      if (words.isEmpty()) {
+        report.console().exitWithReader();
+      }
       return observe(words, store, report);
     }
     int code = campaign(words, store, report);
@@ -109,7 +114,8 @@ public final class ElectCommand extends Subcommand {
     while (true) {
       try {
         Candidate candidate = new Candidate(name.getValue(), seen, time, store);
-        try (GuardedCommand guarded = new GuardedCommand(candidate, action)) {
+        try (GuardedCommand guarded =
+            new GuardedCommand(candidate, action, Options.valueOr(grace, CommandRun.GRACE))) {
           if (last != null) {
             last.revokeIfLost();
           }

@@ -3,17 +3,21 @@ package io.raftctl.cli.store;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.AtExit;
 import io.raftctl.cli.child.CommandRun;
+import io.raftctl.cli.command.Durations;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.lab.repl.PassedSignals;
 import io.raftctl.system.Signal;
 import io.raftctl.system.Watchdog;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.OptionSpec;
 
 /// Runs a command for a client that holds a lock or has won an election, and does what `--on-lost`
 /// says as soon as the client's key is lost.
@@ -26,7 +30,7 @@ final class GuardedCommand implements AutoCloseable {
 
   private final Candidate candidate;
   private final OnLost onLost;
-  final CommandRun command = new CommandRun();
+  final CommandRun command;
   private final AtExit atExit = new AtExit("leave", this::leaveAtExit);
   private final AtomicBoolean suspended = new AtomicBoolean();
 
@@ -42,10 +46,18 @@ final class GuardedCommand implements AutoCloseable {
   /// @param lost whether the key was lost while the command ran
   record End(int exitCode, boolean lost) {}
 
-  GuardedCommand(Candidate candidate, OnLost onLost) {
+  GuardedCommand(Candidate candidate, OnLost onLost, Duration grace) {
+    this.command = new CommandRun(grace);
     this.candidate = candidate;
     this.onLost = onLost;
     boolean _ = atExit.set(); // Otherwise the command does not start, and the lease ends by itself.
+  }
+
+  static OptionSpec graceOption(Syntax syntax) {
+    return syntax.duration(
+        "--grace",
+        "Time for the command to end after SIGTERM or Ctrl-C, before it is killed (default: 5s).",
+        Durations::parseWait);
   }
 
   /// Runs the command until it ends.

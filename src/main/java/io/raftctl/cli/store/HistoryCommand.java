@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// `history`: the changes of a key that the store remembers.
 public final class HistoryCommand extends Subcommand {
   private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
-  private final ClientOptions client = new ClientOptions(syntax).forReading();
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
   protected String help() {

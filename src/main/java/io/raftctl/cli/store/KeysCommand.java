@@ -28,7 +28,7 @@ public final class KeysCommand extends Subcommand {
   private final PositionalParamSpec prefix =
       syntax.parameter("0", "0..1", "PREFIX", "Print only keys that start with it (default: all).");
   private final ConsistencyOption consistency = new ConsistencyOption(syntax);
-  private final ClientOptions client = new ClientOptions(syntax).forReading();
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
   protected String help() {

@@ -6,6 +6,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
@@ -68,15 +69,14 @@ public final class LeaseCommand extends Subcommand {
       Options.refuse(action, "use it with 'lease keepalive'", once);
     }
     if (wanted.equals("grant")) {
-      Duration time = Options.read(() -> StoreOptions.parseTtl(given.getFirst()));
+      Duration time = Options.read(() -> Durations.parseTtl(given.getFirst()));
       return grant(time, new StoreClient(client.client(report.console())), report);
     }
     List<Long> ids = new ArrayList<>();
     for (String word : given) {
       ids.add(Options.read(() -> StoreOptions.parseLease(word)));
     }
-    ClientOptions options = wanted.equals("ls") ? client.forReading() : client;
-    StoreClient store = new StoreClient(options.client(report.console()));
+    StoreClient store = new StoreClient(client.client(report.console()));
     Leases leases = new Leases(store);
     return switch (wanted) {
       case "keepalive" -> renew(ids.getFirst(), leases, report);

@@ -2,7 +2,9 @@ package io.raftctl.cli.store;
 
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.child.ChildCommand;
+import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
@@ -26,13 +28,26 @@ public final class LockCommand extends Subcommand {
   private final ChildCommand command = new ChildCommand(syntax, 1, "The command to run, after --.");
   private final OptionSpec wait =
       syntax.duration(
-          "--wait", "Give up if the lock is not free within this time (default: no limit).");
+          "--wait",
+          "Give up if the lock is not free within this time; 0s tries once (default: no limit).",
+          Durations::parseWait);
+  private final OptionSpec busyCode =
+      syntax.parsed(
+          "-E,--conflict-exit-code",
+          "N",
+          "The exit code if the lock is not free within --wait (default: 1). With 0, nothing is"
+              + " printed.",
+          text ->
+              (int)
+                  Options.wholeNumber(
+                      text, 0, 255, "'" + text + "' is not an exit code from 0 to 255"));
   private final OptionSpec ttl =
       syntax.duration(
           "--ttl",
           "The lock is free after this time if this host dies (default: 10s).",
-          StoreOptions::parseTtl);
+          Durations::parseTtl);
   private final OptionSpec onLost = OnLost.option(syntax, "lock");
+  private final OptionSpec grace = GuardedCommand.graceOption(syntax);
   private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   /// @param exit ends this process with an exit code of the command
@@ -50,11 +65,12 @@ public final class LockCommand extends Subcommand {
     command gets a fencing token in RAFTCTL_FENCE: a number that is higher than any
     earlier holder's.
 
-    With --wait, exit code 1 can also mean that the lock was not free in time.
+    With --wait, exit code 1, or that of -E, can also mean that the lock was not free.
 
     Examples:
       raftctl lock backup -- sh -c 'echo "backup $RAFTCTL_FENCE"'
       raftctl lock backup --wait 10s -- sleep 1
+      raftctl lock backup --wait 0s -E 75 -- sleep 1
     """;
   }
 
@@ -64,25 +80,39 @@ public final class LockCommand extends Subcommand {
     if (words.isEmpty()) {
       return report.misused("lock needs a command", "put it after --");
     }
+    if (busyCode.getValue() != null && wait.getValue() == null) {
+      return report.misused("-E needs --wait", "add --wait 0s to try once");
+    }
     StoreClient store = new StoreClient(client.client(report.console()));
     Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
     OnLost action = OnLost.of(onLost);
     Candidate candidate = new Candidate(name.getValue(), Bytes.EMPTY, time, store);
     int code;
-    try (GuardedCommand guarded = new GuardedCommand(candidate, action)) {
-      if (!candidate.awaitVictory(wait.getValue())) {
-        return report.negative(
-            "locked",
-            "the lock '" + name.getValue() + "' is not free",
-            "try again, or give a longer --wait");
+    try (GuardedCommand guarded =
+        new GuardedCommand(candidate, action, Options.valueOr(grace, CommandRun.GRACE))) {
+      if (candidate.awaitVictory(wait.getValue())) {
+        String warning = "the lock '" + name.getValue() + "' was lost";
+        GuardedCommand.End end = guarded.run(words, warning, report);
+        code = end.lost() && action.kills() ? LOST : end.exitCode();
+      } else if (busyCode.getValue() == null) {
+        return reportBusy(report);
+      } else {
+        code = busyCode.getValue();
+        if (code != 0) {
+          reportBusy(report);
+        }
       }
-      String warning = "the lock '" + name.getValue() + "' was lost";
-      GuardedCommand.End end = guarded.run(words, warning, report);
-      code = end.lost() && action.kills() ? LOST : end.exitCode();
     }
     if (code != 0) {
       exit.accept(code);
     }
     return ExitCode.DONE;
+  }
+
+  private ExitCode reportBusy(Report report) {
+    return report.negative(
+        "locked",
+        "the lock '" + name.getValue() + "' is not free",
+        "try again, or give a longer --wait");
   }
 }

@@ -5,6 +5,7 @@ import io.raftctl.api.CommandSize;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.InputValue;
 import io.raftctl.cli.submit.Submission;
@@ -38,7 +39,8 @@ public final class PutCommand extends Subcommand {
   private final PositionalParamSpec value =
       syntax.parameter("1", "0..1", "V", "The value" + InputValue.HELP);
   private final OptionSpec file =
-      syntax.file("--file", "FILE", "Take the bytes of this file as the value.");
+      syntax.file(
+          "--file", "FILE", "Take the bytes of this file as the value; - is standard input.");
   private final OptionSpec ifAbsent =
       syntax.flag("--if-absent", "Set the key only if it does not exist.");
   private final OptionSpec ifRevision =
@@ -47,7 +49,7 @@ public final class PutCommand extends Subcommand {
           "--if-revision",
           "Set the key only if it was last changed at this revision (0: absent).");
   private final OptionSpec ttl =
-      syntax.duration("--ttl", "Delete the key after this time.", StoreOptions::parseTtl);
+      syntax.duration("--ttl", "Delete the key after this time.", Durations::parseTtl);
   private final OptionSpec lease =
       syntax.parsed(
           "--lease", "ID", "Delete the key when this lease ends.", StoreOptions::parseLease);
@@ -97,8 +99,14 @@ public final class PutCommand extends Subcommand {
   /// Reads the file, but at most one byte more than a command may have: enough to refuse it.
   private Bytes read(Console console) {
     String name = file.getValue();
-    try (InputStream in = Files.newInputStream(console.directory().resolve(name))) {
-      return Bytes.wrap(in.readNBytes(CommandSize.BYTES_MAX + 1));
+    boolean isPiped = name.equals("-") && console.hasInput();
+    try (InputStream in =
+        isPiped ? console.in() : Files.newInputStream(console.directory().resolve(name))) {
+      byte[] bytes = in.readNBytes(CommandSize.BYTES_MAX + 1);
+      if (isPiped && bytes.length == 0) { // The command before the pipe may have failed.
+        throw ClusterException.usage("standard input is empty", "write '' for an empty value");
+      }
+      return Bytes.wrap(bytes);
     } catch (IOException e) {
       throw FileErrors.failed("cannot read " + name, e, "name a readable file");
     }

@@ -1,17 +1,13 @@
 package io.raftctl.cli.store;
 
-import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
-import io.raftctl.store.request.Lease;
-import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// Options that several commands of this package have.
 final class StoreOptions {
-  private static final String TTL_MAX = "8760h";
 
   private StoreOptions() {}
 
@@ -23,11 +19,6 @@ final class StoreOptions {
   static long parseNumber(String text) {
     return Options.wholeNumber(
         text, 0, Long.MAX_VALUE, "'" + text + "' is not a whole number of 0 or more");
-  }
-
-  /// A time to live. Leases round it up to whole seconds.
-  static Duration parseTtl(String text) {
-    return Durations.parse(text, Lease.TTL_SECONDS_MIN + "s", TTL_MAX, "30s, 5m or 12h");
   }
 
   static Long parseLease(String text) {

@@ -1,5 +1,8 @@
 package io.raftctl.cli.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.ExitCode;
@@ -15,11 +18,14 @@ import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -39,7 +45,14 @@ public final class WatchCommand extends Subcommand {
           "REVISION",
           "Begin with this revision (default: the next change).",
           StoreOptions::parseNumber);
-  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax).forReading();
+  private final OptionSpec initial =
+      syntax.flag("--initial", "Begin with the current values, as if they had just been put.");
+  private final OptionSpec batch =
+      syntax.flag(
+          "--batch",
+          "Run the command once for each revision, with the changes as JSON lines on its standard"
+              + " input.");
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   @Override
   protected String help() {
@@ -59,6 +72,7 @@ public final class WatchCommand extends Subcommand {
     Examples:
       raftctl watch greeting
       raftctl watch --prefix user/ -o json
+      raftctl watch --prefix user/ --initial --batch -- echo reload
       raftctl watch greeting -- sh -c 'echo "now $RAFTCTL_WATCH_VALUE"'
     """;
   }
@@ -71,26 +85,69 @@ public final class WatchCommand extends Subcommand {
     if (name.isEmpty() && !many) { // No write could end the wait for this key.
       return report.misused("the key is empty", "name a key, or add --prefix for all keys");
     }
+    if (Options.isSet(initial) && from.getValue() != null) {
+      return report.misused("--initial and --from exclude each other", "give one of them");
+    }
+    if (Options.isSet(batch) && words.isEmpty()) {
+      return report.misused("--batch needs a command", "put it after --");
+    }
     KeyRange keys = many ? StoreOptions.prefix(name) : KeyRange.key(name);
     StoreClient store = new StoreClient(client.client(report.console()));
-    try (WatchFeed feed = store.watch(keys, StoreOptions.number(from), false)) {
+    if (words.isEmpty()) {
+      report.console().exitWithReader();
+    }
+    long first = StoreOptions.number(from);
+    if (Options.isSet(initial)) {
+      StoreClient.Pairs now = store.read(Request.Range.of(keys), false);
+      handle(new Step(now.pairs(), now.revision(), "--initial"), words, report);
+      first = now.revision() + 1;
+    }
+    try (WatchFeed feed = store.watch(keys, first, false)) {
       while (!report.console().isClosed()) { // This also flushes the output.
-        for (KeyValue change : nextChanges(feed)) {
-          if (words.isEmpty()) {
-            KeyText.change(change, many, report);
-          } else {
-            CommandRun.runFor(
-                "at revision " + change.modRevision(),
-                "repeat this change with --from " + change.modRevision(),
-                words,
-                change.value().toArray(),
-                variables(change),
-                report.console());
-          }
+        for (Step step : byRevision(nextChanges(feed))) {
+          handle(step, words, report);
         }
       }
     }
     return ExitCode.DONE;
+  }
+
+  /// The changes of one revision, or the current values.
+  ///
+  /// @param option makes another watch begin with this step
+  private record Step(List<KeyValue> changes, long revision, String option) {}
+
+  private static List<Step> byRevision(List<KeyValue> changes) {
+    List<Step> steps = new ArrayList<>();
+    for (KeyValue change : changes) {
+      long revision = change.modRevision();
+      if (steps.isEmpty() || steps.getLast().revision != revision) {
+        steps.add(new Step(new ArrayList<>(), revision, "--from " + revision));
+      }
+      steps.getLast().changes.add(change);
+    }
+    return steps;
+  }
+
+  private void handle(Step step, List<String> words, Report report) throws InterruptedException {
+    String event = "at revision " + step.revision;
+    String advice = "repeat this change with " + step.option;
+    if (words.isEmpty()) {
+      step.changes.forEach(change -> KeyText.change(change, Options.isSet(prefix), report));
+    } else if (Options.isSet(batch)) {
+      String lines =
+          step.changes.stream()
+              .map(change -> JsonWriter.string(KeyJson.change(change)) + "\n")
+              .collect(Collectors.joining());
+      Map<String, String> revision =
+          Map.of("RAFTCTL_WATCH_REVISION", String.valueOf(step.revision));
+      CommandRun.runFor(event, advice, words, lines.getBytes(UTF_8), revision, report.console());
+    } else {
+      for (KeyValue change : step.changes) {
+        CommandRun.runFor(
+            event, advice, words, change.value().toArray(), variables(change), report.console());
+      }
+    }
   }
 
   /// Waits for changes. If the cluster is unavailable, the error says where to continue.

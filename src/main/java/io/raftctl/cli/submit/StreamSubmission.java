@@ -15,8 +15,10 @@ import io.raftctl.client.stream.StreamClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
@@ -68,6 +70,9 @@ final class StreamSubmission {
 
   /// The memory for outcomes that are not printed yet. Guarded by this object.
   private long unprinted;
+
+  /// The first line for each warning.
+  private final Map<String, Long> warnings = new ConcurrentSkipListMap<>();
 
   /// Whether every line was submitted.
   private volatile boolean ended;
@@ -132,6 +137,10 @@ final class StreamSubmission {
     }
     if (command.length > CommandSize.BYTES_MAX) {
       return refuse(number, tooLarge.get());
+    }
+    String warning = CommandAdvice.warning(command);
+    if (warning != null) {
+      warnings.putIfAbsent(warning, number);
     }
     int bytes = Math.clamp(command.length, COMMAND_BYTES_MIN, UNDER_WAY_BYTES_MAX);
     awaitMemory();
@@ -247,6 +256,12 @@ final class StreamSubmission {
     } else {
       report.line(done.reply());
     }
+    warnings.forEach(
+        (warning, line) -> {
+          if (line == number) {
+            report.warn("ambiguous", "line " + number + ": " + warning);
+          }
+        });
   }
 
   private ExitCode leftOut() {

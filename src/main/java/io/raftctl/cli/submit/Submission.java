@@ -26,6 +26,9 @@ public final class Submission {
     if (mayBeAltered(done.reply())) {
       warn(report);
     }
+    if (!report.json() && !done.ok() && done.reply().startsWith("not understood: ")) {
+      report.warn("not-understood", CommandAdvice.notUnderstood(command, done.index()));
+    }
     return done.ok() ? ExitCode.DONE : ExitCode.NEGATIVE;
   }
 

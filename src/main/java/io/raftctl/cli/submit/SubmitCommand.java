@@ -1,5 +1,7 @@
 package io.raftctl.cli.submit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
@@ -30,6 +32,7 @@ public final class SubmitCommand extends Subcommand {
     Submit a command, and print its reply once it is applied.
 
     Commands of the store: put K V, get K, del K, cas K OLD NEW, incr K [N], keys [PREFIX].
+    Any other text is committed too, but changes no key.
     The command is retried until its outcome is known, and applied exactly once.
     Exit codes: 1 the reply is negative; 3 not applied; 4 unknown, see 'raftctl outcome'.
 
@@ -57,6 +60,11 @@ public final class SubmitCommand extends Subcommand {
       }
     }
     String text = arguments.size() == 1 ? arguments.getFirst() : CommandText.join(arguments);
-    return Submission.submit(client.client(report.console()), text, report);
+    ExitCode code = Submission.submit(client.client(report.console()), text, report);
+    String warning = CommandAdvice.warning(text.getBytes(UTF_8));
+    if (warning != null) {
+      report.warn("ambiguous", warning);
+    }
+    return code;
   }
 }

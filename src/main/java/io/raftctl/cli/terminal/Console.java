@@ -3,6 +3,8 @@ package io.raftctl.cli.terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.system.OperatingSystem;
+import io.raftctl.system.OutputReader;
 import io.raftctl.system.Terminals;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -73,6 +75,13 @@ public record Console(
     return new Console(in, inputName, out, err, env, directory, wording, other);
   }
 
+  /// Replaces a leading `~/` by the home directory, as a shell does.
+  public String withHome(String file) {
+    return file.startsWith("~/")
+        ? env.getOrDefault("HOME", System.getProperty("user.home")) + file.substring(1)
+        : file;
+  }
+
   /// Whether the command has a standard input. Otherwise the argument `-` cannot stand for it.
   public boolean hasInput() {
     return in != NO_INPUT;
@@ -95,6 +104,20 @@ public record Console(
   public boolean isTerminal() {
     java.io.Console terminal = in instanceof StandardInput ? System.console() : null;
     return terminal != null && terminal.isTerminal();
+  }
+
+  /// Whether a person sees `err`, even if the data go through pipes.
+  public boolean isAttended() {
+    return err instanceof StandardError
+        && (Terminals.isError() || (OperatingSystem.WINDOWS.isCurrent() && isTerminal()));
+  }
+
+  /// Ends this process as soon as the reader of its output has ended, as `tail -f` does. It has no
+  /// effect at a prompt.
+  public void exitWithReader() {
+    if (in instanceof StandardInput) {
+      OutputReader.whenGone(() -> System.exit(0));
+    }
   }
 
   /// Whether `in` is the terminal of this process, wherever `out` goes.

@@ -71,6 +71,9 @@ public final class LeaderSearch {
   /// nodes may still answer, now or later.
   private int distrusting;
 
+  /// The number of nodes that know no leader, and whose links are cut on purpose.
+  private int cutOff;
+
   private boolean decided;
 
   /// @param cluster the id of the cluster; empty if it is not known
@@ -82,6 +85,11 @@ public final class LeaderSearch {
 
   public boolean isOver() {
     return decided || pending == 0;
+  }
+
+  /// Whether injected faults keep all endpoints from the leader.
+  public boolean areAllCutOff() {
+    return cutOff == asked.size();
   }
 
   /// The longest wait for the next result.
@@ -101,6 +109,7 @@ public final class LeaderSearch {
     }
     if (report.leader() == null && !report.leads()) {
       reasons.add(node + " knows no leader");
+      cutOff += report.blocked() || !report.blockedLinks().isEmpty() ? 1 : 0;
     } else if (report.term() == termMax) {
       best = node;
       decided = report.leads();

@@ -210,7 +210,7 @@ public final class Retries {
             Problem.unavailable(
                 "the cluster did not accept the request within %s: %s"
                     .formatted(text(timeout), last.problem().message()),
-                last.answered() ? "check the nodes with 'raftctl status'" : ""));
+                last.answered() ? "check the nodes with 'raftctl status'" : last.problem().hint()));
   }
 
   private static GiveUp unknown(Failure doubt) {

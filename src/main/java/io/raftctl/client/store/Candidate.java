@@ -25,6 +25,10 @@ public final class Candidate implements AutoCloseable {
   private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
 
   private final StoreClient store;
+
+  /// For the first requests, which follow each other at once.
+  private final StoreClient opening;
+
   private final Leases leases;
   private final LeaseTimer timer;
   private final LockClaim claim;
@@ -50,12 +54,13 @@ public final class Candidate implements AutoCloseable {
     this.store = store;
     this.leases = new Leases(store);
     this.timer = new LeaseTimer(ttl, System.nanoTime());
-    long lease = leases.grant(ttl);
+    this.opening = store.series();
+    long lease = new Leases(opening).grant(ttl);
     this.renewer = repeat(() -> until(timer.renewAtNanos()), () -> renew(lease));
     try {
       Request.Put put =
           new Request.Put(LockClaim.key(name, lease), value, lease, false, false, false);
-      this.claim = new LockClaim(name, lease, store.write(put).result().revision(), timer);
+      this.claim = new LockClaim(name, lease, opening.write(put).result().revision(), timer);
     } catch (ClusterException e) {
       renewer.interrupt(); // If the key exists, it is deleted with its lease.
       throw e.is(ErrorCode.INDETERMINATE)
@@ -161,7 +166,9 @@ public final class Candidate implements AutoCloseable {
     LockClaim.Standing standing = null;
     while (!(standing instanceof LockClaim.Lost)) {
       try {
-        StoreClient.Pairs now = store.read(Request.Range.of(LockClaim.all(claim.name())), false);
+        StoreClient.Pairs now =
+            (standing == null ? opening : store)
+                .read(Request.Range.of(LockClaim.all(claim.name())), false);
         standing = claim.standing(now.pairs(), System.nanoTime());
         if (standing instanceof LockClaim.Won) {
           return now.revision();

@@ -26,8 +26,12 @@ public final class Leases {
   /// @param time rounded up to seconds
   public static Request.LeaseGrant request(Duration time) {
     return new Request.LeaseGrant(
-        ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE),
-        time.plusNanos(999_999_999).toSeconds());
+        ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE), seconds(time));
+  }
+
+  /// A time to live, rounded up.
+  public static long seconds(Duration time) {
+    return time.plusNanos(999_999_999).toSeconds();
   }
 
   /// Creates a lease for a write that is sent later. So a failure is never indeterminate: nothing

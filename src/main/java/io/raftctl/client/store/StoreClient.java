@@ -1,5 +1,7 @@
 package io.raftctl.client.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
@@ -18,6 +20,7 @@ import io.raftctl.store.request.RequestFormat;
 import io.raftctl.store.request.Result;
 import io.raftctl.store.request.ResultFormat;
 import io.raftctl.store.request.StoreException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,6 +44,11 @@ public final class StoreClient {
     this.cluster = cluster;
   }
 
+  /// See [ClusterClient#series].
+  StoreClient series() {
+    return new StoreClient(cluster.series());
+  }
+
   /// A write that was applied once.
   public record Written(Done done, Result result) {}
 
@@ -56,6 +64,11 @@ public final class StoreClient {
     } catch (StoreException refusal) {
       throw refused(refusal, request);
     }
+  }
+
+  /// For a caller that sends requests in another way than by [#write].
+  public void requireStore() {
+    requireStore(cluster, false);
   }
 
   /// Fails if the cluster has no store with revisions. Without this check before a write, the
@@ -128,6 +141,27 @@ public final class StoreClient {
       }
       throw e;
     }
+  }
+
+  /// All keys with a prefix, of one revision, as JSON lines (docs/use/http.md). The stream fails if
+  /// the node does. The caller closes it.
+  public InputStream lines(String prefix) {
+    ClusterClient series = cluster.series();
+    requireStore(series, false);
+    String path =
+        "/kv/" + HexFormat.of().withPrefix("%").formatHex(prefix.getBytes(UTF_8)) + "?prefix";
+    return series.callLeader(
+        Retries.Kind.READ,
+        series.deadline(),
+        node -> cluster.endpoints().node(node.address(), cluster.deadline()).stream(path, null));
+  }
+
+  /// The size of the largest request that the leader takes.
+  public int requestBytesMax() {
+    return cluster
+        .callLeader(Retries.Kind.READ, cluster.deadline(), NodeClient::status)
+        .details()
+        .commandBytesMax();
   }
 
   /// The changes of keys from a revision on.

@@ -47,8 +47,16 @@ public interface Cluster extends NodeSelector {
   /// The verbs that only this kind of cluster has.
   List<Verb> verbs();
 
+  /// Those of the verbs for nodes, links and clocks that work here.
+  default List<Verb> commonVerbs() {
+    return ClusterVerbs.ALL;
+  }
+
   /// The error for a word that is no verb here.
   ClusterException unknownVerb(String word, Collection<String> known);
+
+  /// Tells the user that a line may not do what it seems to.
+  default void warn(String message) {}
 
   /// Runs one line.
   default Interpreter.Result run(Supplier<Interpreter.Result> line) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/// The verbs that work on every [Cluster]: they act on nodes, links and clocks, or wait.
+/// The verbs that the kinds of [Cluster] share: they act on nodes, links and clocks, or wait.
 public final class ClusterVerbs {
   /// The first words after `wait`.
   public static final List<String> CONDITIONS = List.of("leader", "leads", "log", "converged");
@@ -54,9 +54,8 @@ public final class ClusterVerbs {
   public static final Verb DELAY =
       timed("delay NODE… TIME|off", "Delay the messages that nodes send", ClusterVerbs::delay);
 
-  static final String TIMED_HINT =
-      "kill, stop, pause, partition, cut, delay and block take --for TIME, and then end by"
-          + " themselves";
+  /// The verbs with the option `--for`.
+  static final List<String> TIMED = List.of("kill", "stop", "pause", "partition", "cut", "delay");
 
   private static final Duration WAIT_DEFAULT = Duration.ofSeconds(10);
   private static final String STATUS_HINT = "status shows the state of the nodes";

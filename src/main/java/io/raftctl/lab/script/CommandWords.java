@@ -4,11 +4,17 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.system.OperatingSystem;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Splits a line into words like a shell: blanks separate words, quotes and backslashes protect
 /// characters, and an unquoted `#` at the start of a word begins a comment. There are no variables
 /// or patterns.
 final class CommandWords {
+  private static final Pattern JSON_QUOTE = Pattern.compile("[{\\[]\"");
+  private static final Pattern LETTER_ESCAPE = Pattern.compile("\\\\[A-Za-z]");
+  private static final Pattern VARIABLE = Pattern.compile("\\$[A-Za-z_{(]");
+
   private final String line;
   private final boolean hasWindowsPaths;
   private final List<String> words = new ArrayList<>();
@@ -28,6 +34,24 @@ final class CommandWords {
     CommandWords words = new CommandWords(line, hasWindowsPaths);
     words.readAll();
     return List.copyOf(words.words);
+  }
+
+  /// A warning if a write probably has other words than its author expects.
+  static Optional<String> warning(String line, List<String> words) {
+    if (words.isEmpty() || !List.of("put", "cas", "submit").contains(words.getFirst())) {
+      return Optional.empty();
+    }
+    String open = line.replaceAll("\\\\[^A-Za-z]|(?<=\\s)'[^']*'|\\s#.*", "");
+    if (JSON_QUOTE.matcher(open.replaceAll("(?<=\\s)\"[^\"]*\"", "")).find()) {
+      return Optional.of("the double quotes are not part of the value; put JSON in single quotes");
+    }
+    if (LETTER_ESCAPE.matcher(open).find()
+        && words.stream().noneMatch(word -> word.contains("\\"))) {
+      return Optional.of("the backslash is not part of the value; use single quotes to keep it");
+    }
+    return VARIABLE.matcher(open).find()
+        ? Optional.of("the prompt has no variables, so the $ is part of the value")
+        : Optional.empty();
   }
 
   private void readAll() {

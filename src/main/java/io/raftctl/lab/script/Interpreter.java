@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one line of a prompt or a script on a cluster: finds its [Verb], and reports its failure.
@@ -23,16 +24,19 @@ public final class Interpreter {
 
   private static final String AT_EXAMPLE = "for example: at 3 get k";
 
+  private static final int HELP_COLUMNS = 6;
+
   private final Cluster cluster;
   private final ToIntFunction<ClusterException> report;
   private final PrintStream out;
-  private final List<Verb> verbs = new ArrayList<>(ClusterVerbs.ALL); // In the order of the help.
+  private final List<Verb> verbs = new ArrayList<>(); // In the order of the help.
 
   /// @param report reports a failure to the user, and returns its exit code
   public Interpreter(Cluster cluster, ToIntFunction<ClusterException> report, PrintStream out) {
     this.cluster = cluster;
     this.report = report;
     this.out = out;
+    verbs.addAll(cluster.commonVerbs());
     verbs.addAll(cluster.verbs());
     verbs.addAll(ScriptRunner.VERBS);
     verbs.add(OTHER.verb("at NODE COMMAND…", "Run a command that asks this node first", this::at));
@@ -61,6 +65,7 @@ public final class Interpreter {
   public Result run(String line) {
     try {
       List<String> words = withoutProgram(CommandWords.of(line));
+      CommandWords.warning(line, words).ifPresent(cluster::warn);
       return words.isEmpty() ? Result.DONE : cluster.run(() -> run(words));
     } catch (ClusterException e) {
       return new Result(report.applyAsInt(e), cluster.isBroken());
@@ -113,17 +118,27 @@ public final class Interpreter {
       line.result = explain(verb(line.words().getFirst()));
       return;
     }
-    Kind section = null;
-    for (Verb verb : verbs.stream().filter(it -> it.kind() != Kind.SETTING).toList()) {
-      if (verb.kind() != section) {
-        section = verb.kind();
-        out.println(section.heading);
+    for (Kind kind : Kind.values()) {
+      List<String> names =
+          verbs.stream().filter(verb -> verb.kind() == kind).map(Verb::name).toList();
+      if (kind != Kind.SETTING && !names.isEmpty()) {
+        out.println(kind.heading);
+        printInColumns(names);
       }
-      out.println("  %-29s  %s".formatted(verb.usage(), verb.description().get()));
     }
-    out.println(Line.NODE_HINT + ". A # starts a comment.");
-    if (cluster.hasTimedFaults()) {
-      out.println(ClusterVerbs.TIMED_HINT + ".");
+    out.println("'help COMMAND' explains one. A # starts a comment.");
+    out.println(Line.NODE_HINT + ".");
+  }
+
+  private void printInColumns(List<String> names) {
+    for (int first = 0; first < names.size(); first += HELP_COLUMNS) {
+      out.println(
+          names.stream()
+              .skip(first)
+              .limit(HELP_COLUMNS)
+              .map("  %-11s"::formatted)
+              .collect(Collectors.joining())
+              .stripTrailing());
     }
   }
 
@@ -131,9 +146,12 @@ public final class Interpreter {
     if (verb.kind() == Kind.RAFTCTL) {
       return run(verb, List.of("--help"), null);
     }
-    out.println(verb.usage() + "\n  " + verb.description().get() + ".");
+    out.println(verb.usage() + "\n  " + verb.description() + ".");
     if (verb.usage().contains("NODE")) {
       out.println("  " + Line.NODE_HINT + ".");
+    }
+    if (cluster.hasTimedFaults() && ClusterVerbs.TIMED.contains(verb.name())) {
+      out.println("  With --for TIME, the fault ends by itself.");
     }
     return Result.DONE;
   }

@@ -71,10 +71,7 @@ public final class ProcessCluster implements Cluster {
             "Write an HTML report of what happened (default: the last hour)",
             this::save));
     verbs.add(Verb.Kind.SETTING.verb("nodes N", "Check the number of nodes", this::requireSize));
-    for (String name : commandLine.names()) {
-      verbs.add(
-          new Verb(Verb.Kind.RAFTCTL, name + " …", () -> commandLine.summary(name), this::command));
-    }
+    verbs.addAll(commandLine.verbs(this::command));
     return verbs;
   }
 
@@ -123,11 +120,12 @@ public final class ProcessCluster implements Cluster {
       return ClusterException.usage(
           "'" + word + "' works on simulated clusters only", "see 'raftctl scenario'");
     }
-    return commandLine.needsShell(word)
-        ? ClusterException.usage(
-            "'" + word + "' does not work at the prompt", "run 'raftctl " + word + "' in a shell")
-        : ClusterException.usage(
-            "no command '" + word + "'", Nearest.hint(word, known, "help lists the commands"));
+    return commandLine.unknownVerb(word, known);
+  }
+
+  @Override
+  public void warn(String message) {
+    commandLine.warn(message);
   }
 
   @Override

@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Times as people write them: `500ms`, `0.5s`, `2m`, `1h`.
+/// Times as people write them: `500ms`, `0.5s`, `2m`, `1h`, `1d`.
 public final class Times {
-  private static final Pattern SHAPE = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?)(ms|s|m|h)");
+  private static final Pattern SHAPE =
+      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?)(ms|s|m|h|d)");
 
   /// More hours may not fit into a number of nanoseconds.
   private static final Duration IN_SCRIPTS_MAX = Duration.ofHours(1_000_000);
@@ -39,16 +40,20 @@ public final class Times {
     return Optional.of(Duration.of(micros(shape.group(1), shape.group(2)), ChronoUnit.MICROS));
   }
 
-  /// The microseconds of a decimal number of `ms`, `s`, `m` or `h`.
+  /// The microseconds of a decimal number of `ms`, `s`, `m`, `h` or `d`.
   public static long micros(String number, String unit) {
     long unitMicros =
         switch (unit) {
           case "ms" -> 1_000;
           case "s" -> 1_000_000;
           case "m" -> 60_000_000;
-          default -> 3_600_000_000L;
+          case "h" -> 3_600_000_000L;
+          default -> 86_400_000_000L;
         };
-    return new BigDecimal(number).multiply(BigDecimal.valueOf(unitMicros)).longValue();
+    return new BigDecimal(number)
+        .multiply(BigDecimal.valueOf(unitMicros))
+        .min(BigDecimal.valueOf(Long.MAX_VALUE))
+        .longValue();
   }
 
   /// Uses seconds for whole seconds.

@@ -1,14 +1,13 @@
 package io.raftctl.lab.script;
 
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// The first word of a line, with its help and its effect.
 ///
 /// @param usage the name and the arguments
-/// @param description one line without a full stop. It is computed on demand, because the
-///   description of a command of raftctl loads the classes of that command
-public record Verb(Kind kind, String usage, Supplier<String> description, Consumer<Line> body) {
+/// @param description one line without a full stop; empty for a command of raftctl, which has its
+///   own help
+public record Verb(Kind kind, String usage, String description, Consumer<Line> body) {
   /// The sections of the help, in their order.
   public enum Kind {
     NODES("Nodes and links:"),
@@ -27,7 +26,7 @@ public record Verb(Kind kind, String usage, Supplier<String> description, Consum
     }
 
     public Verb verb(String usage, String description, Consumer<Line> body) {
-      return new Verb(this, usage, () -> description, body);
+      return new Verb(this, usage, description, body);
     }
   }
 

@@ -80,6 +80,7 @@ class WaitCommandTest {
             new Run(
                 ExitCode.USAGE,
                 "",
-                "raftctl: 'quorum' is not a condition; use leader, converged or index:N\n"));
+                "raftctl: 'quorum' is not a condition; use leader, converged or index:N; for a key,"
+                    + " use 'raftctl get K --wait TIME'\n"));
   }
 }

@@ -261,7 +261,7 @@ class KeyCommandsTest {
         "put k v --file f               | put: a value is given twice; give either V or --file",
         "put k v --if-absent --if-revision 1 | put: a condition is given twice",
         "put k v --ttl 5s --lease 1     | put: a lease is given twice",
-        "put k v --ttl 1s               | put: --ttl: '1s' is not a duration from 2s to 8760h",
+        "put k v --ttl 1s               | put: --ttl: '1s' is not a duration from 2s to 365d",
         "put k v --lease x              | put: --lease: 'x' is not the id of a lease",
         "put k v --if-revision -1       | put: --if-revision: '-1' is not a whole number of 0 or"
             + " more",

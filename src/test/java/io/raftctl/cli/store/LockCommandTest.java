@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
@@ -116,6 +117,32 @@ class LockCommandTest {
     assertThat(lock("a", "--", "sh", "-c", "exit 0")).isEqualTo(new End(0, ""));
     assertThat(lock("a", "--", "sh", "-c", "exit 77")).isEqualTo(new End(77, ""));
     assertThat(store.shell.run("get", "a/", "--prefix").out()).isEmpty();
+  }
+
+  @Test
+  void busyLockHasItsOwnExitCode() {
+    CompletableFuture<End> holder =
+        start(
+            () ->
+                lock(
+                    "busy",
+                    "--wait",
+                    "0s",
+                    "--",
+                    "sh",
+                    "-c",
+                    "mkfifo busy.fifo; read _ <busy.fifo"));
+    awaitFile("busy.fifo");
+
+    assertThat(lock("busy", "--wait", "0s", "--", "true").code()).isEqualTo(1);
+    assertThat(lock("busy", "--wait", "0s", "-E", "75", "--", "true").code()).isEqualTo(75);
+    assertThat(lock("busy", "--wait", "0", "-E", "0", "--", "false")).isEqualTo(new End(0, ""));
+
+    assertThat(
+            lock("other", "--wait", "12h", "--timeout", "1d", "--", "sh", "-c", "echo >busy.fifo")
+                .code())
+        .isZero();
+    assertThat(holder.join().code()).isZero();
   }
 
   @Test
@@ -484,7 +511,8 @@ class LockCommandTest {
     StoreClient client =
         new StoreClient(new ClusterClient(endpoints, Duration.ofSeconds(10), new ClientSession()));
     Candidate candidate = new Candidate("k", Bytes.EMPTY, Duration.ofSeconds(10), client);
-    GuardedCommand guarded = new GuardedCommand(candidate, new OnLost(true, null));
+    GuardedCommand guarded =
+        new GuardedCommand(candidate, new OnLost(true, null), CommandRun.GRACE);
     String program =
         "exec 2>/dev/null; trap 'sleep 0.5; touch k-clean; exit' TERM; touch k;"
             + " while :; do sleep 0.05; done";

@@ -122,6 +122,29 @@ class LockSignalsEndToEndTest {
     assertThat(folder.resolve("err")).isEmptyFile();
   }
 
+  @Test
+  @LongRun
+  void cleanupMayTakeLongerThanTheUsualGracePeriod() throws Exception {
+    String script = "trap 'sleep 6; touch clean; exit' TERM; " + SCRIPT;
+    start(
+        Launcher.PATH,
+        "--timeout",
+        "1m",
+        "lock",
+        name(),
+        "--grace",
+        "1h",
+        "--",
+        "sh",
+        "-c",
+        script);
+
+    NodeProcesses.signal(lock.pid(), "TERM");
+
+    assertThat(lock.waitFor()).isEqualTo(143);
+    assertThat(folder.resolve("clean")).exists();
+  }
+
   /// The cleanup waits for a child, which a second signal would end. The process in the background
   /// ignores SIGINT, so raftctl has to end it.
   @ParameterizedTest

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /// A cluster of one node in this process, and a shell that uses it.
 public final class OneNodeStore implements AutoCloseable {
   private final NodeServer server;
-  final Shell shell;
+  public final Shell shell;
 
   /// @param folder for the data and the files of commands
   public OneNodeStore(Path folder) throws IOException {

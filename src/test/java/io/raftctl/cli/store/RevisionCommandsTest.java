@@ -185,7 +185,7 @@ class RevisionCommandsTest {
   @ParameterizedTest
   @CsvSource({
     "lease grant, 'lease grant' needs one time",
-    "lease grant 1s, '1s' is not a duration from 2s to 8760h",
+    "lease grant 1s, '1s' is not a duration from 2s to 365d",
     "lease revoke, 'lease revoke' needs one id of a lease",
     "lease revoke x, 'x' is not the id of a lease",
     "lease ls --once, 'lease ls' does not take --once; use it with 'lease keepalive'",

@@ -82,7 +82,7 @@ class DemoEndToEndTest {
   }
 
   @Test
-  void secondTerminalReadsAndBreaksTheClusterOfItsFolderButDoesNotWrite() throws Exception {
+  void secondTerminalUsesTheClusterOfItsFolder() throws Exception {
     // The commands below try the default address, where the developer's own node may run.
     try (ServerSocket _ = defaultPort()) {
       // The port is free.
@@ -98,9 +98,14 @@ class DemoEndToEndTest {
         second.expect("shown");
         assertThat(second.awaitEnd()).isZero();
       }
-      try (InteractiveProcess second =
-          InteractiveProcess.onTerminal(raftctl, "put", "k", "v", "--timeout", "1s")) {
-        assertThat(second.awaitEnd()).isEqualTo(3);
+      try (InteractiveProcess second = InteractiveProcess.onTerminal(raftctl, "put", "k", "v")) {
+        second.expect("using the local cluster in ");
+        assertThat(second.awaitEnd()).isZero();
+      }
+      try (InteractiveProcess second = InteractiveProcess.onTerminal(raftctl, "prompt")) {
+        enter(second, "block 1", "1 blocked");
+        enter(second, "heal", "healed");
+        leave(second);
       }
       raftctl.run("get", "k", "--timeout", "1s").assertExit(3); // A script.
       try (ScriptedNode _ =

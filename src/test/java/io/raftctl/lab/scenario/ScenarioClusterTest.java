@@ -50,8 +50,11 @@ class ScenarioClusterTest {
   void helpListsTheVerbsOfASimulatedCluster() {
     runner.run("help");
     assertThat(out.toString(UTF_8))
-        .containsSubsequence("kill NODE…", "put KEY VALUE", "rot NODE INDEX")
-        .doesNotContain("save FILE");
+        .containsSubsequence(" kill", " put", " rot")
+        .doesNotContain("save");
+    assertThat(out.toString(UTF_8).lines())
+        .hasSizeLessThan(24)
+        .allMatch(line -> line.length() <= 80);
     for (String verb : runner.names()) {
       out.reset();
       runner.run("help " + verb);

@@ -370,8 +370,9 @@ class ProcessClusterTest {
   @Test
   void listsEverythingInItsHelp() {
     runner.run("help");
-    assertThat(out.toString(UTF_8))
-        .contains("kill NODE…", "add-node [ID]", "submit …", "What status does", "exit");
+    assertThat(out.toString(UTF_8)).contains(runner.names());
+    runner.run("help kill");
+    assertThat(out.toString(UTF_8)).contains("kill NODE…", "With --for TIME");
     runner.run("help get");
     assertThat(commandLine.runs).containsExactly("get --help");
   }

@@ -23,11 +23,6 @@ public final class RecordedCommandLine implements CommandLine {
   }
 
   @Override
-  public String summary(String name) {
-    return "What " + name + " does";
-  }
-
-  @Override
   public List<String> choices(String name) {
     return name.equals("log") ? List.of("dump", "verify") : List.of();
   }
@@ -46,4 +41,7 @@ public final class RecordedCommandLine implements CommandLine {
     reports.add(failure.problem().message() + "; " + failure.problem().hint());
     return failure.problem().code() == ErrorCode.NEGATIVE ? 1 : 2;
   }
+
+  @Override
+  public void warn(String message) {}
 }

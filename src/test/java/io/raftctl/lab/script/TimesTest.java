@@ -26,7 +26,7 @@ class TimesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "h", "1d", "1h30m", ".5s", "5.", "-1s", "1 s"})
+  @ValueSource(strings = {"", "h", "1w", "1h30m", ".5s", "5.", "-1s", "1 s"})
   void otherTextIsRefused(String text) {
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> Times.of(text))
