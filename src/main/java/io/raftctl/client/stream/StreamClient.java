@@ -6,6 +6,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.client.ClientSession;
@@ -144,6 +145,13 @@ public final class StreamClient implements AutoCloseable {
     }
   }
 
+  /// A request that times out gets only the message of the last search, so that includes its hint.
+  private Problem explained(Problem problem) {
+    return problem.code() == ErrorCode.UNAVAILABLE && !problem.hint().isEmpty()
+        ? Problem.unavailable(problem.message() + "; " + problem.hint(), "")
+        : cluster.endpoints().helped(problem);
+  }
+
   /// False if the loop has ended.
   private boolean onLoop(Runnable task) {
     try {
@@ -175,7 +183,7 @@ public final class StreamClient implements AutoCloseable {
                     () ->
                         done.accept(
                             result instanceof LeaderSearch.NotFound(Problem problem)
-                                ? new LeaderSearch.NotFound(cluster.endpoints().helped(problem))
+                                ? new LeaderSearch.NotFound(explained(problem))
                                 : result));
           };
       Thread.ofPlatform().daemon().name("leader search").start(search);
