@@ -70,7 +70,7 @@ public final class Main {
 
   /// Ends this process once the process that waits for it was killed.
   private static void endWithParent(long parent, long delayNanos) {
-    // No lambda: the training has no parent, so Java would have to generate its class.
+    // A lambda would delay the start, because the start-up cache is built without this thread.
     Runnable watch =
         new Runnable() {
           @Override

@@ -15,6 +15,7 @@ public sealed interface Outcome {
   ///
   /// @throws ClusterException if it was not applied, or if that is unknown
   default Done orThrow() {
+    // A switch over types makes Java generate a class, which would delay each command.
     if (this instanceof Done done) {
       return done;
     }

@@ -42,7 +42,7 @@ final class CheckedKeys implements Closeable {
   private long skipped;
 
   /// @param prefix is put before each key
-  /// @param requestBytesMax is asked only about a key that not every cluster takes
+  /// @param requestBytesMax the cluster's limit. It is fetched only if a key exceeds the default
   CheckedKeys(Bytes prefix, IntSupplier requestBytesMax, Consumer<String> progress)
       throws IOException {
     this.prefix = prefix;
@@ -90,7 +90,7 @@ final class CheckedKeys implements Closeable {
     }
   }
 
-  /// Such a key would otherwise become permanent. If it is a lock, that would never be free.
+  /// Such a key would otherwise become permanent. A copied lock would never be released.
   void skipLeased() {
     skipped++;
   }

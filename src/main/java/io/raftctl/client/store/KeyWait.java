@@ -60,8 +60,8 @@ public final class KeyWait {
     try {
       return put.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      return await(
-          isWanted); // The watch's node may be cut off, so only a read proves that there is none.
+      // The watch's node may be cut off, so only a read proves that there is no such key.
+      return await(isWanted);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ClusterException failure
           ? failure

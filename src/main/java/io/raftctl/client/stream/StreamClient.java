@@ -145,7 +145,7 @@ public final class StreamClient implements AutoCloseable {
     }
   }
 
-  /// A request that times out gets only the message of the last search, so that includes its hint.
+  /// Appends the hint to the message, because a request that times out reports only the message.
   private Problem explained(Problem problem) {
     return problem.code() == ErrorCode.UNAVAILABLE && !problem.hint().isEmpty()
         ? Problem.unavailable(problem.message() + "; " + problem.hint(), "")

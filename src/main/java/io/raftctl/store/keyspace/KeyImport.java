@@ -105,9 +105,9 @@ public final class KeyImport {
   /// The key space, whose history stays until it is compacted.
   public KeySpace finish() throws IOException {
     skipTo(changed);
-    var limits =
-        new KeySpace.Limits(new Request.Settings(Long.MAX_VALUE, false), TreePSet.empty(), false);
-    return KeySpace.of(revision, compacted, pairs, leases, history, limits);
+    var policy =
+        new KeySpace.Policy(new Request.Settings(Long.MAX_VALUE, false), TreePSet.empty(), false);
+    return KeySpace.of(revision, compacted, pairs, leases, history, policy);
   }
 
   private static void require(boolean holds, String problem) throws ContradictionException {

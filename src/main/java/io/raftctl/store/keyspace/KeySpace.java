@@ -59,7 +59,7 @@ public final class KeySpace implements StateMachine.State {
           Lengths.NONE,
           KeyHistory.startingAt(0),
           UnrecordedWrite.NONE,
-          Limits.DEFAULT);
+          Policy.DEFAULT);
 
   private final long revision;
   private final long compacted;
@@ -71,10 +71,11 @@ public final class KeySpace implements StateMachine.State {
 
   private final KeyHistory history;
   private final UnrecordedWrite unrecorded;
-  private final Limits limits;
+  private final Policy policy;
 
-  record Limits(Request.Settings settings, TreePSet<Long> alarms, boolean hasExpiringCounters) {
-    static final Limits DEFAULT = new Limits(Request.Settings.DEFAULT, TreePSet.empty(), false);
+  /// The replicated settings that decide how commands are applied.
+  record Policy(Request.Settings settings, TreePSet<Long> alarms, boolean hasExpiringCounters) {
+    static final Policy DEFAULT = new Policy(Request.Settings.DEFAULT, TreePSet.empty(), false);
   }
 
   private KeySpace(
@@ -85,7 +86,7 @@ public final class KeySpace implements StateMachine.State {
       Lengths length,
       KeyHistory history,
       UnrecordedWrite unrecorded,
-      Limits limits) {
+      Policy policy) {
     this.revision = revision;
     this.compacted = compacted;
     this.pairs = pairs;
@@ -93,7 +94,7 @@ public final class KeySpace implements StateMachine.State {
     this.length = length;
     this.history = history;
     this.unrecorded = unrecorded;
-    this.limits = limits;
+    this.policy = policy;
   }
 
   /// A key space of stored parts, in linear time.
@@ -106,7 +107,7 @@ public final class KeySpace implements StateMachine.State {
       KeyTree pairs,
       TreePMap<Long, Lease> leases,
       KeyHistory history,
-      Limits limits)
+      Policy policy)
       throws IOException {
     TreePMap<Long, Lease> attached = leases;
     Lengths length = Lengths.NONE;
@@ -122,7 +123,7 @@ public final class KeySpace implements StateMachine.State {
       }
     }
     return new KeySpace(
-        revision, compacted, pairs, attached, length, history, UnrecordedWrite.NONE, limits);
+        revision, compacted, pairs, attached, length, history, UnrecordedWrite.NONE, policy);
   }
 
   /// The same keys, with revisions from now on. Takes constant time.
@@ -135,7 +136,7 @@ public final class KeySpace implements StateMachine.State {
     }
     long oldest = pairs.size() == 0 ? NOT_COMPACTED : 2;
     return new KeySpace(
-        1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded, limits);
+        1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded, policy);
   }
 
   /// The same keys at a much later revision. The revisions in between count as compacted, and the
@@ -146,7 +147,7 @@ public final class KeySpace implements StateMachine.State {
     assert hasRevisions() : "revisions begin before they are raised";
     long next = wanted > revision ? wanted : revision + SKIPPED_WITHOUT_CLOCK;
     return new KeySpace(
-        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded, limits);
+        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded, policy);
   }
 
   /// The same keys, with the whole time for each lease. A restore may have lost renewals.
@@ -157,14 +158,14 @@ public final class KeySpace implements StateMachine.State {
         renewed = renewed.plus(lease.id(), lease.withRemaining(lease.ttlSeconds()));
       }
     }
-    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded, limits);
+    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded, policy);
   }
 
   /// The same keys, and a new lease for a text command.
   public KeySpace withLease(long id, long ttlSeconds) {
     TreePMap<Long, Lease> more =
         leases.plus(id, Lease.granted(id, Math.max(ttlSeconds, Lease.TTL_SECONDS_MIN)));
-    return new KeySpace(revision, compacted, pairs, more, length, history, unrecorded, limits);
+    return new KeySpace(revision, compacted, pairs, more, length, history, unrecorded, policy);
   }
 
   /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
@@ -238,22 +239,22 @@ public final class KeySpace implements StateMachine.State {
   }
 
   public Request.Settings settings() {
-    return limits.settings;
+    return policy.settings;
   }
 
   /// The members of the raised [Request.Alarm]s, ascending.
   public TreePSet<Long> alarms() {
-    return limits.alarms;
+    return policy.alarms;
   }
 
   /// Whether `incr` keeps the lease of its key, and takes a time to live. Before release 0.6.0 it
   /// did neither, and old logs replay in that way.
   public boolean hasExpiringCounters() {
-    return limits.hasExpiringCounters;
+    return policy.hasExpiringCounters;
   }
 
   public KeySpace withExpiringCounters(boolean areAllowed) {
-    return with(new Limits(settings(), alarms(), areAllowed)).next;
+    return with(new Policy(settings(), alarms(), areAllowed)).next;
   }
 
   /// The number of keys.
@@ -330,10 +331,10 @@ public final class KeySpace implements StateMachine.State {
     return switch (request) {
       case Request.Compact(long at) ->
           new Applied(compact(at).withLongHistory(), new Result.Compact(revision), List.of());
-      case Request.Settings next -> with(new Limits(next, alarms(), hasExpiringCounters()));
+      case Request.Settings next -> with(new Policy(next, alarms(), hasExpiringCounters()));
       case Request.Alarm(long id, boolean isRaised) ->
           with(
-              new Limits(
+              new Policy(
                   settings(),
                   isRaised ? alarms().plus(id) : alarms().minus(id),
                   hasExpiringCounters()));
@@ -345,7 +346,7 @@ public final class KeySpace implements StateMachine.State {
     };
   }
 
-  private Applied with(Limits next) {
+  private Applied with(Policy next) {
     var space = new KeySpace(revision, compacted, pairs, leases, length, history, unrecorded, next);
     return new Applied(space, new Result.Settings(revision), List.of());
   }
@@ -354,7 +355,7 @@ public final class KeySpace implements StateMachine.State {
     return history.isLong()
         ? this
         : new KeySpace(
-            revision, compacted, pairs, leases, length, history.asLong(), unrecorded, limits);
+            revision, compacted, pairs, leases, length, history.asLong(), unrecorded, policy);
   }
 
   /// Runs the request of a text command. Unlike [#apply], it takes the empty key, needs no
@@ -505,25 +506,25 @@ public final class KeySpace implements StateMachine.State {
     // The events of revision `at` can still be watched, so the history begins one revision earlier.
     long first = history.skips(at) ? at : at - 1;
     KeyHistory left = first > history.first() ? history.since(first) : history;
-    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded, limits);
+    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded, policy);
   }
 
   /// The same keys without any event or old value.
   public KeySpace withoutHistory() {
     KeyHistory none = KeyHistory.startingAt(revision);
-    return new KeySpace(revision, revision, pairs, leases, length, none, unrecorded, limits);
+    return new KeySpace(revision, revision, pairs, leases, length, none, unrecorded, policy);
   }
 
   /// The key space after a write.
   KeySpace next(KeyTree now, TreePMap<Long, Lease> held, Lengths total, List<KeyChange> events) {
     if (events.isEmpty() || !hasRevisions()) {
-      return new KeySpace(revision, compacted, now, held, total, history, unrecorded, limits);
+      return new KeySpace(revision, compacted, now, held, total, history, unrecorded, policy);
     }
     KeyHistory longer = history.with(revision, pairs, events, settings().historyBytes());
     // The revision before this write remains readable, as after a compaction.
     long oldest =
         longer.first() > history.first() ? Math.min(longer.first() + 1, revision) : compacted;
-    return new KeySpace(revision + 1, oldest, now, held, total, longer, unrecorded, limits);
+    return new KeySpace(revision + 1, oldest, now, held, total, longer, unrecorded, policy);
   }
 
   /// The key space after a write whose events need more memory than a whole history may take. It is
@@ -537,7 +538,7 @@ public final class KeySpace implements StateMachine.State {
     long next = revision + 1;
     KeyHistory none = KeyHistory.startingAt(next);
     UnrecordedWrite write = new UnrecordedWrite(next, first, last);
-    return new KeySpace(next, next, now, held, total, none, write, limits).withLongHistory();
+    return new KeySpace(next, next, now, held, total, none, write, policy).withLongHistory();
   }
 
   /// The next events from a revision on, in order. A revision is never split. The list may end

@@ -154,9 +154,9 @@ public final class KeySpaceFormat {
     for (long left = in.readLong(); left > 0; left--) {
       pairs = pairs.with(FieldFormat.withValue(FieldFormat.bytes(in), in));
     }
-    var limits = KeySpace.Limits.DEFAULT;
+    var policy = KeySpace.Policy.DEFAULT;
     return KeySpace.of(
-        0, KeySpace.NOT_COMPACTED, pairs, TreePMap.empty(), KeyHistory.startingAt(0), limits);
+        0, KeySpace.NOT_COMPACTED, pairs, TreePMap.empty(), KeyHistory.startingAt(0), policy);
   }
 
   private static KeySpace readHistory(DataInputStream in, int version) throws IOException {
@@ -218,7 +218,7 @@ public final class KeySpaceFormat {
         pairs,
         leases,
         isLong ? history.asLong() : history,
-        new KeySpace.Limits(settings, alarms, mark == EXPIRING_COUNTERS));
+        new KeySpace.Policy(settings, alarms, mark == EXPIRING_COUNTERS));
   }
 
   private static KeyTree readKeys(DataInputStream in) throws IOException {
