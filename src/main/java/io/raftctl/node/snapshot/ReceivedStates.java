@@ -87,6 +87,13 @@ public final class ReceivedStates {
         || (keys != null && keys.heapBytes() > values.options().oldStateBytesMax());
   }
 
+  /// Whether the file of a snapshot may still be loaded. Any thread may call this: a snapshot is
+  /// awaited before it leaves `received`.
+  boolean needsFile(EntryId last) {
+    LoadedSnapshot known = received.get(last.index());
+    return (known != null && known.state() == null) || last.equals(awaited);
+  }
+
   /// Keeps a snapshot until it is installed. The thread that receives calls this.
   void add(EntryId last, LoadedSnapshot loaded) {
     received.put(last.index(), loaded);

@@ -105,6 +105,7 @@ public final class Snapshots {
     this.loader =
         new IncomingLoader(
             store.receiver(), machine, values, environment.loading, received::isLoadDeferred);
+    store.keepWhile(received::needsFile);
   }
 
   public SnapshotSaver saver() {

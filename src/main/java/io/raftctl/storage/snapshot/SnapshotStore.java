@@ -56,6 +56,7 @@ public final class SnapshotStore {
   private volatile List<String> skippedDamaged = List.of();
 
   private volatile boolean interrupted;
+  private volatile Predicate<EntryId> isNeeded = _ -> false;
 
   /// Writes the content of a snapshot.
   @FunctionalInterface
@@ -359,6 +360,11 @@ public final class SnapshotStore {
     return read(name(last), loader).value;
   }
 
+  /// Exempts the snapshots that still have to be loaded from [#removeAllBut].
+  public void keepWhile(Predicate<EntryId> isNeeded) {
+    this.isNeeded = isNeeded;
+  }
+
   /// Removes all snapshots except the newest two, and all files that were renamed as damaged.
   public void removeOld() throws IOException {
     removeAllBut(2);
@@ -366,7 +372,8 @@ public final class SnapshotStore {
 
   /// The same, but only so many snapshots remain.
   public void removeAllBut(int kept) throws IOException {
-    remove(held -> snapshots.indexOf(held) < snapshots.size() - kept);
+    remove(
+        held -> snapshots.indexOf(held) < snapshots.size() - kept && !isNeeded.test(held.last()));
   }
 
   /// The same, but the snapshots from `first` on remain.

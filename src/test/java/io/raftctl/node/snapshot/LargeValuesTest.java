@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftctl.node.values.ValueOptions;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.offline.Verification;
@@ -17,6 +18,7 @@ import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -251,6 +253,24 @@ class LargeValuesTest {
     follower.pass();
     assertThat(follower.applier.isWaiting()).isFalse();
     assertThat(follower.state()).isEqualTo(node.state());
+  }
+
+  @Test
+  void snapshotThatAwaitsItsLoadOutlastsNewerOnes() {
+    ValueNode follower = followerThatMissedOverwrites(ValueNode.SMALL_HEAP);
+    byte[] installed = node.state();
+    follower.receive(node.send(1_000));
+    List<Message.WithChunk> late = new ArrayList<>();
+    for (int newer = 0; newer < 2; newer++) {
+      node.put("later", newer);
+      node.snapshot();
+      late.addAll(node.send(1_000));
+    }
+
+    follower.snapshots.carryOut(new SnapshotWork(null, 0, List.of(), late, SnapshotWork.Need.NONE));
+    follower.pass();
+
+    assertThat(follower.state()).isEqualTo(installed);
   }
 
   static List<ValueOptions> discardingOptions() {
