@@ -7,7 +7,6 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
-import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.Collection;
 import java.util.Map;
@@ -126,8 +125,7 @@ public final class RequestReports {
     }
 
     private void logIfDenied(RequestException problem) {
-      // A lost disk is no question of permissions, and has a line of its own.
-      if (problem.isDenial() && problem.kind() != RefusalKind.LOST_DISK) {
+      if (problem.isDenial()) {
         denials.log("denied %s: %s".formatted(description(), problem.message()));
       }
     }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.api.status.Members;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
@@ -18,6 +19,7 @@ import io.raftctl.service.Background;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.transport.RefusalKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,9 +119,12 @@ public final class MemberService {
       if (incarnation != 0
           && now.committedMembers().hasOtherIncarnation(node, incarnation)
           && !now.members().isRecorded(node, incarnation)) {
-        throw RequestException.excluded(
-            MembershipChange.refusalAfterLostDisk(node),
-            "start it with its own directory, or with --rejoin");
+        throw new RequestException(
+            new Problem(
+                ErrorCode.DENIED,
+                MembershipChange.refusalAfterLostDisk(node),
+                "start it with its own directory, or with --rejoin"),
+            RefusalKind.LOST_DISK);
       }
       if (change.vote()
           && (incarnation == 0 || !now.members().hasOtherIncarnation(node, incarnation))) {
