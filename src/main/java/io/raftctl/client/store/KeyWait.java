@@ -5,12 +5,11 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.logic.Failover;
-import io.raftctl.store.request.Bytes;
+import io.raftctl.client.store.logic.JobClaim;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -100,19 +99,8 @@ public final class KeyWait {
 
   /// A retry gets the reply of the first attempt, so the client knows whether it has won.
   private boolean deleteIfUnchanged(KeyValue job) {
-    KeyRange key = KeyRange.key(job.key());
-    var isUnchanged =
-        new Request.Compare(
-            key,
-            Request.Target.MOD_REVISION,
-            Request.Relation.EQUAL,
-            job.modRevision(),
-            Bytes.EMPTY);
-    var take =
-        new Request.Txn(
-            List.of(isUnchanged), List.of(new Request.DeleteRange(key, false)), List.of());
     try {
-      return ((Result.Txn) store.write(take).result()).succeeded();
+      return ((Result.Txn) store.write(new JobClaim(job).request()).result()).succeeded();
     } catch (ClusterException e) {
       throw e.after("taking '%s' of revision %d: ".formatted(job.key(), job.modRevision()));
     }

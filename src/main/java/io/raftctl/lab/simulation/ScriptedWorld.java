@@ -12,6 +12,7 @@ import io.raftctl.lab.simulation.client.SimulatedSession;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.disk.EntryRot;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.recovery.CompetingWorkers;
 import io.raftctl.lab.simulation.recovery.ExpiringCounter;
 import io.raftctl.lab.simulation.recovery.FullDisks;
 import io.raftctl.lab.simulation.recovery.LostValues;
@@ -178,6 +179,7 @@ public final class ScriptedWorld {
       new LostValues(cluster, random).check();
       if (hasFormats(FormatVersion.RELEASE_0_6)) {
         new ExpiringCounter(cluster, random).check();
+        new CompetingWorkers(cluster, random).check();
       }
     }
     recoverOne();

@@ -14,6 +14,7 @@ import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
@@ -98,6 +99,14 @@ final class CheckedStore {
     member.crash();
   }
 
+  /// Takes the leader down, if the others can elect a new one.
+  void failOver() {
+    SimulatedNode leader = leader();
+    if (canSpare(leader)) {
+      takeDown(leader);
+    }
+  }
+
   SimulatedNode leader() {
     await("no member leads", () -> members.stream().anyMatch(SimulatedNode::leads));
     return members.stream().filter(SimulatedNode::leads).findFirst().orElseThrow();
@@ -126,7 +135,7 @@ final class CheckedStore {
 
   /// @return false if the disks are full. The key may exist anyway, because of an earlier attempt
   boolean putUnlessFull(int number) {
-    return execute(() -> newPut(number), EtcdError.NO_SPACE);
+    return execute(() -> newPut(number), EtcdError.NO_SPACE) != null;
   }
 
   /// Writes a new value with a command that no node can apply without the old one.
@@ -152,8 +161,17 @@ final class CheckedStore {
     var _ = execute(() -> new Request.Compact(revision), EtcdError.COMPACTED);
   }
 
-  /// Retries a request until it is done, or gets the expected refusal.
-  private boolean execute(Supplier<Request> attempts, @Nullable EtcdError expected) {
+  @Nullable KeyValue get(Bytes key) {
+    List<KeyValue> pairs = ((Result.Range) execute(Request.Range.of(KeyRange.key(key)))).pairs();
+    return pairs.isEmpty() ? null : pairs.getFirst();
+  }
+
+  Result execute(Request request) {
+    return Objects.requireNonNull(execute(() -> request, null));
+  }
+
+  /// Retries a request until it is done. Returns null if it gets the expected refusal.
+  private @Nullable Result execute(Supplier<Request> attempts, @Nullable EtcdError expected) {
     long deadline = world.nowMicros() + BOUND_MICROS;
     while (true) {
       Request request = attempts.get();
@@ -163,11 +181,11 @@ final class CheckedStore {
               (services, caller) -> services.store().execute(caller, request, Result.class));
       if (result.state() == Future.State.SUCCESS) {
         revision = result.resultNow().revision();
-        return true;
+        return result.resultNow();
       }
       RequestException problem = SimulatedServices.problem(result.exceptionNow());
       if (expected != null && problem.problem().etcdError() == expected) {
-        return false;
+        return null;
       }
       pause(deadline, "a write fails with '" + problem.message() + "'");
     }

@@ -28,10 +28,7 @@ public final class ExpiringCounter {
     store.delete(KeyRange.prefix(Bytes.of("x")), false); // The keys of the earlier checks.
     store.await("no counter is created", this::increment);
     store.defragment();
-    SimulatedNode leader = store.leader();
-    if (store.canSpare(leader)) {
-      store.takeDown(leader);
-    }
+    store.failOver();
     store.await("no counter is incremented", this::increment);
     store.requireAgreement();
     for (SimulatedNode member : store.members()) {

@@ -5,8 +5,9 @@
 /// not grow, if its live data fit and have an intact copy.
 ///
 /// Read [io.raftctl.lab.simulation.recovery.FullDisks] and
-/// [io.raftctl.lab.simulation.recovery.LostValues]. They and
-/// [io.raftctl.lab.simulation.recovery.ExpiringCounter] use
+/// [io.raftctl.lab.simulation.recovery.LostValues]. They,
+/// [io.raftctl.lab.simulation.recovery.ExpiringCounter] and
+/// [io.raftctl.lab.simulation.recovery.CompetingWorkers] use
 /// [io.raftctl.lab.simulation.recovery.CheckedStore].
 @NullMarked
 package io.raftctl.lab.simulation.recovery;
