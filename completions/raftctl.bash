@@ -199,7 +199,9 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} prompt" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} wait" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} explain" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} du" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log-level" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cert" ];    then _picocli_raftctl; return $?; fi
@@ -252,55 +254,59 @@ function _complete_raftctl() {
   local cmds24=(prompt)
   local cmds25=(wait)
   local cmds26=(explain)
-  local cmds27=(log)
-  local cmds28=(leader)
-  local cmds29=(member)
-  local cmds30=(cert)
-  local cmds31=(token)
-  local cmds32=(kill)
-  local cmds33=(start)
-  local cmds34=(pause)
-  local cmds35=(resume)
-  local cmds36=(partition)
-  local cmds37=(delay)
-  local cmds38=(heal)
-  local cmds39=(block)
-  local cmds40=(unblock)
-  local cmds41=(snapshot)
-  local cmds42=(recover)
-  local cmds43=(bench)
-  local cmds44=(simulate)
-  local cmds45=(torture)
-  local cmds46=(check)
-  local cmds47=(scenario)
-  local cmds48=(help)
-  local cmds49=(version)
-  local cmds50=(completion)
+  local cmds27=(du)
+  local cmds28=(log)
+  local cmds29=(log-level)
+  local cmds30=(leader)
+  local cmds31=(member)
+  local cmds32=(cert)
+  local cmds33=(token)
+  local cmds34=(kill)
+  local cmds35=(start)
+  local cmds36=(pause)
+  local cmds37=(resume)
+  local cmds38=(partition)
+  local cmds39=(delay)
+  local cmds40=(heal)
+  local cmds41=(block)
+  local cmds42=(unblock)
+  local cmds43=(snapshot)
+  local cmds44=(recover)
+  local cmds45=(bench)
+  local cmds46=(simulate)
+  local cmds47=(torture)
+  local cmds48=(check)
+  local cmds49=(scenario)
+  local cmds50=(help)
+  local cmds51=(version)
+  local cmds52=(completion)
 
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_scenario; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_check; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_torture; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_simulate; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_recover; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_unblock; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_block; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_heal; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_delay; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_partition; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_resume; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_pause; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_start; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_kill; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_token; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_cert; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_member; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_leader; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_scenario; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_check; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_torture; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_simulate; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_recover; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_unblock; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_block; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_heal; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_delay; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_partition; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_resume; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_pause; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_start; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_kill; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_token; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_cert; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_member; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_leader; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_loglevel; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_du; return $?; fi
   if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_explain; return $?; fi
   if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_wait; return $?; fi
   if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_prompt; return $?; fi
@@ -338,7 +344,7 @@ function _picocli_raftctl() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="learn test-raft local-cluster with-cluster node etcd submit get put del cas incr keys outcome export import txn watch history compact lease lock elect status prompt wait explain log leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
+  local commands="learn test-raft local-cluster with-cluster node etcd submit get put del cas incr keys outcome export import txn watch history compact lease lock elect status prompt wait explain du log log-level leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
   local flag_opts=""
   local arg_opts=""
 
@@ -613,7 +619,7 @@ function _picocli_raftctl_node() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--rejoin' '--faults' '--packets' '--insecure'"
+  local flag_opts="'-h' '--help' '--rejoin' '--faults' '--packets' '--insecure' '--strict-auth'"
   local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--log-level' '--log-format' '--ready-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
@@ -2126,7 +2132,7 @@ function _picocli_raftctl_status() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--watch'"
+  local flag_opts="'-h' '--help' '--watch' '--wide'"
   local arg_opts="'-o' '--output' '--interval' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
@@ -2336,8 +2342,8 @@ function _picocli_raftctl_explain() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--from' '--at' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local flag_opts="'-h' '--help' '--check'"
+  local arg_opts="'-o' '--output' '--from' '--at' '--save' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2353,6 +2359,12 @@ function _picocli_raftctl_explain() {
       ;;
     '--at')
       return
+      ;;
+    '--save')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '-e'|'--endpoints')
       return
@@ -2405,6 +2417,84 @@ function _picocli_raftctl_explain() {
     if (( currIndex >= 0 && currIndex <= 0 )); then
       positionals=$( compReplyArray "${SUBJECT_pos_param_args[@]}" )
     fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `du` subcommand.
+function _picocli_raftctl_du() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--depth' '--separator' '--limit' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--depth')
+      return
+      ;;
+    '--separator')
+      return
+      ;;
+    '--limit')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
   fi
@@ -2489,6 +2579,84 @@ function _picocli_raftctl_log() {
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       positionals=$( compgen -f -- "${curr_word}" ) # files
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `log-level` subcommand.
+function _picocli_raftctl_loglevel() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+  local LEVEL_pos_param_args=("debug" "info" "warn" "error") # 0-0 values
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 1-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "log-level" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      positionals=$( compReplyArray "${LEVEL_pos_param_args[@]}" )
+    elif (( currIndex >= 1 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
     fi
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
@@ -3246,7 +3414,7 @@ function _picocli_raftctl_snapshot() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--keep-revision' '--drop-tokens'"
+  local flag_opts="'-h' '--help' '--stale' '--keep-revision' '--drop-tokens'"
   local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '--format' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("raftctl" "etcd") # --format values
@@ -3344,7 +3512,7 @@ function _picocli_raftctl_recover() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--give-up-values' '--dry-run' '--keep-revision' '--drop-tokens'"
-  local arg_opts="'-o' '--output' '--from' '--as' '--data-dir' '--cluster' '--give-up'"
+  local arg_opts="'-o' '--output' '--from' '--as' '--data-dir' '--cluster' '--before' '--give-up'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -3373,7 +3541,7 @@ function _picocli_raftctl_recover() {
     '--cluster')
       return
       ;;
-    '--give-up')
+    '--before'|'--give-up')
       return
       ;;
   esac

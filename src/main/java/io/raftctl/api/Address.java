@@ -87,6 +87,11 @@ public record Address(String host, int port) {
     return port == other.port && plain(host).equals(plain(other.host));
   }
 
+  /// Whether DNS decides which machine the host is.
+  public boolean hasDnsName() {
+    return literal(plain(host)).isEmpty();
+  }
+
   private static String plain(String host) {
     String name = host.toLowerCase(Locale.ROOT);
     return literal(name.equals("localhost") ? "127.0.0.1" : name)

@@ -56,7 +56,7 @@ public enum EtcdError {
       ErrorCode.DENIED,
       Status.UNAUTHENTICATED,
       "invalid auth token",
-      "log in again, with the current password"),
+      "log in again; if a new login fails too, compare the clocks of the nodes"),
   WRONG_PASSWORD(
       ErrorCode.DENIED,
       Status.INVALID_ARGUMENT,

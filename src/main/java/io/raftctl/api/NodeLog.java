@@ -1,11 +1,17 @@
 package io.raftctl.api;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Takes the lines for the operator of a node, on any thread. [#accept] takes those of the level
 /// `info`. A log without levels takes warnings and errors there too.
 @FunctionalInterface
 public interface NodeLog extends Consumer<String> {
+  List<String> LEVELS = List.of("debug", "info", "warn", "error");
+
+  /// Leaves out the lines below one of the [#LEVELS] from now on.
+  default void setLevel(String level) {}
+
   /// The node has stopped itself.
   default void error(String line) {
     accept(line);

@@ -1,8 +1,8 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.Build;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.Report;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ final class ManPagesCommand extends Subcommand {
   public ExitCode run(Report report) throws IOException {
     Path target = report.console().directory().resolve(directory.<String>getValue());
     Files.createDirectories(target);
-    for (Map.Entry<String, String> page : new ManPages(VersionCommand.version()).all().entrySet()) {
+    for (Map.Entry<String, String> page : new ManPages(Build.version()).all().entrySet()) {
       Files.writeString(target.resolve(page.getKey()), page.getValue());
     }
     return ExitCode.DONE;

@@ -18,8 +18,10 @@ import io.raftctl.cli.local.WithClusterCommand;
 import io.raftctl.cli.log.LogCommand;
 import io.raftctl.cli.log.RecoverCommand;
 import io.raftctl.cli.node.NodeCommand;
+import io.raftctl.cli.operator.DuCommand;
 import io.raftctl.cli.operator.FaultsCommand;
 import io.raftctl.cli.operator.LeaderCommand;
+import io.raftctl.cli.operator.LogLevelCommand;
 import io.raftctl.cli.operator.MemberCommand;
 import io.raftctl.cli.operator.StatusCommand;
 import io.raftctl.cli.operator.TokenCommand;
@@ -69,7 +71,16 @@ final class Subcommands {
           new Group(
               "Inspect and operate it",
               List.of(
-                  "status", "prompt", "wait", "explain", "log", "leader", "member", "cert",
+                  "status",
+                  "prompt",
+                  "wait",
+                  "explain",
+                  "du",
+                  "log",
+                  "log-level",
+                  "leader",
+                  "member",
+                  "cert",
                   "token")),
           new Group(
               "Break a cluster",
@@ -123,6 +134,8 @@ final class Subcommands {
           case "snapshot" -> new SnapshotCommand();
           case "recover" -> new RecoverCommand();
           case "leader" -> new LeaderCommand();
+          case "du" -> new DuCommand();
+          case "log-level" -> new LogLevelCommand();
           case "member" -> new MemberCommand();
           case "block" -> new FaultsCommand(true);
           case "unblock" -> new FaultsCommand(false);

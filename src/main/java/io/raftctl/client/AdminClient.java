@@ -1,13 +1,17 @@
 package io.raftctl.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.TokenList;
+import io.raftctl.api.health.ClusterHealth;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.Members;
 import io.raftctl.api.status.NodeReport;
@@ -15,6 +19,7 @@ import io.raftctl.client.logic.Retries;
 import io.raftctl.client.logic.Retries.Kind;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The requests of operators: status, members, leadership, tokens, links, snapshots and logs. A
@@ -52,6 +58,14 @@ public final class AdminClient {
   /// The first conclusive status of the cluster, or else the best one.
   public ClusterStatus status() {
     return Survey.status(endpoints(), cluster.deadline());
+  }
+
+  public ClusterHealth health() {
+    try {
+      return Survey.health(endpoints(), cluster.deadline());
+    } catch (ClusterException e) {
+      throw lacking("does not report its health", e);
+    }
   }
 
   /// Requests a transfer of the leadership, and waits until a node leads a later term, or until the
@@ -208,7 +222,41 @@ public final class AdminClient {
     return cluster.callLeader(
         Kind.SNAPSHOT,
         cluster.deadline(),
-        node -> new SnapshotStream(node.address(), node.snapshot()));
+        node -> new SnapshotStream(node.address(), node.snapshot(false)));
+  }
+
+  /// Requests a snapshot from the most up-to-date node, which needs no leader.
+  public SnapshotStream staleSnapshot() {
+    Address node = furthest(List.of());
+    return new SnapshotStream(node, endpoints().node(node, cluster.deadline()).snapshot(true));
+  }
+
+  /// The answer of the most up-to-date node to `GET /v1/usage`.
+  public JsonObject usage(Map<String, String> parameters) {
+    String query =
+        parameters.entrySet().stream()
+            .map(
+                it ->
+                    it.getKey() + "=" + URLEncoder.encode(it.getValue(), UTF_8).replace("+", "%20"))
+            .collect(Collectors.joining("&"));
+    try {
+      return endpoints()
+          .node(furthest(List.of()), cluster.deadline())
+          .get("/v1/usage?" + query, json -> json.has("prefixes") ? json : null);
+    } catch (ClusterException e) {
+      throw e.is(ErrorCode.NOT_FOUND)
+          ? ClusterException.unavailable(
+              "the node shows no sizes", "it needs release 0.6.0 and the built-in store")
+          : e;
+    }
+  }
+
+  public void setLogLevel(String node, String level) {
+    Deadline deadline = cluster.deadline();
+    var _ =
+        endpoints()
+            .node(locate(node, deadline), deadline)
+            .read("/v1/log-level", JsonData.of("level", level), json -> json.getString("level"));
   }
 
   /// A node that has answered.

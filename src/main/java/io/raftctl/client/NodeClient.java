@@ -216,8 +216,11 @@ public final class NodeClient {
 
   /// A snapshot of the node's state. A state machine may need long for it, and sends nothing
   /// meanwhile. So it has until [#end], as long as the node answers requests for its status.
-  InputStream snapshot() {
-    String path = "/v1/snapshot?timeoutMillis=" + Math.max(1, end.remaining().toMillis());
+  InputStream snapshot(boolean mayBeStale) {
+    String path =
+        "/v1/snapshot?timeoutMillis="
+            + Math.max(1, end.remaining().toMillis())
+            + (mayBeStale ? "&stale=true" : "");
     Exchange exchange = new Exchange(address, credentials, path, null, end).stream();
     while (!exchange.endsWithin(SILENCE_MAX) && !end.isOver()) {
       if (!Survey.answers(address, credentials) && !exchange.result().isDone()) {

@@ -5,6 +5,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
+import io.raftctl.api.health.ClusterHealth;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.logic.Failure;
@@ -13,12 +14,15 @@ import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the same request to several nodes at once, and takes the answers as they arrive. The
@@ -196,6 +200,36 @@ final class Survey<T> implements AutoCloseable {
       }
       return best;
     }
+  }
+
+  /// The health by the node that reaches the most others. The remaining members are asked directly,
+  /// because a node that is cut off from its peers may still answer a client.
+  static ClusterHealth health(Endpoints endpoints, Deadline deadline) {
+    List<ClusterHealth> views = new ArrayList<>();
+    Set<Address> asked = new HashSet<>(endpoints.all());
+    try (var survey =
+        new Survey<ClusterHealth>(
+            endpoints.credentials(), "/v1/health", ClusterHealth::of, deadline)) {
+      endpoints.all().forEach(survey::ask);
+      Reply<ClusterHealth> reply;
+      while ((reply = survey.next(views.isEmpty() ? deadline.remaining() : BETTER_STATUS_MAX))
+          != null) {
+        if (reply.value != null) {
+          views.add(reply.value);
+          missingMembers(reply.value).filter(asked::add).forEach(survey::ask);
+        }
+      }
+      views.sort(Comparator.comparingInt(view -> -view.nodes().size()));
+      return views.stream()
+          .reduce(ClusterHealth::completedBy)
+          .orElseThrow(() -> survey.unanswered(endpoints));
+    }
+  }
+
+  private static Stream<Address> missingMembers(ClusterHealth view) {
+    return view.members().entrySet().stream()
+        .filter(member -> view.node(member.getKey()).isEmpty())
+        .flatMap(member -> Stream.ofNullable(Address.endpointOrNull(member.getValue())));
   }
 
   /// Whether there is a leader, and a majority of the nodes has answered. A leader that is cut off

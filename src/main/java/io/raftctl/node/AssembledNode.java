@@ -37,8 +37,6 @@ public final class AssembledNode {
   /// More than the entries of a short turn take on the disk.
   private static final long SHORT_TURN_DISK_BYTES = 4 * Inbox.SHORT_TURN_BYTES_MAX;
 
-  private static final long LAG_INTERVAL_NANOS = 200_000_000;
-
   private final Node node;
   private final NodeClock clock;
   private final Transport transport;
@@ -58,7 +56,6 @@ public final class AssembledNode {
   private final List<Input> inputs = new ArrayList<>();
   private Ticks ticks;
   private boolean hasMore;
-  private long sampledNanos;
 
   /// The start of the current turn, or 0 if there is none.
   private volatile long turnBegunNanos;
@@ -86,7 +83,7 @@ public final class AssembledNode {
     this.notices = new StatusNotices(listener, listener.log(), node.counters());
     this.leaseClock = new LeaseClock(clock, setup.tick().toNanos());
     this.ticks = new Ticks(setup.tick().toNanos(), clock.nanos());
-    this.sampledNanos = clock.steadyNanos();
+    node.counters().progress().begin(setup.tick(), setup.core().electionTicksMin());
     this.distances = new PeerDistances(setup.core(), setup.tick(), listener.log());
     this.sessions = new SessionMachine(machine, new SessionTable(setup.sessions()));
     this.loop = recover(setup, executors, random);
@@ -186,6 +183,7 @@ public final class AssembledNode {
       listener.log().warn(file + " is damaged and was renamed");
     }
     listener.membersChanged(status.members());
+    node.counters().sampleMemory(loop.memory());
     node.begin(parts, status);
     listener.begins(loop.identity().incarnation());
   }
@@ -228,10 +226,7 @@ public final class AssembledNode {
     mayReadLog = loop.raft().mayReadLog();
     node.counters().turns().add(clock.steadyNanos() - begunNanos);
     node.counters().sampleMemory(loop.memory());
-    if (begunNanos - sampledNanos > LAG_INTERVAL_NANOS) {
-      sampledNanos = begunNanos;
-      node.counters().sampleLags(loop.raft());
-    }
+    node.counters().progress().turned(loop.raft(), loop.applier().applied().index());
     listener.turned();
     inputs.clear();
     arrived.clear();

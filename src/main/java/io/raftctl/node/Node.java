@@ -66,6 +66,7 @@ public class Node {
   private final CatchUp catchUp = new CatchUp(pending, input -> parts().put.accept(input));
   private final AtomicReference<@Nullable String> halted = new AtomicReference<>();
   private final Queue<Runnable> conditions = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> afterTurn = new ConcurrentLinkedQueue<>();
   private final NodeClock clock;
   private final AccessTable copy;
   private volatile NodeStatus status;
@@ -103,6 +104,9 @@ public class Node {
     }
     status = now;
     conditions.forEach(Runnable::run);
+    while (!afterTurn.isEmpty()) {
+      afterTurn.remove().run();
+    }
   }
 
   /// Refuses further requests, and returns whether this was the first reason to do so.
@@ -203,8 +207,13 @@ public class Node {
         });
   }
 
-  /// Requests the state, after a [confirmation][#confirm] and on its thread. The state is
-  /// immutable, so it may be written slowly.
+  /// Runs an action once on the loop's thread. Even an idle node takes a turn in each election
+  /// timeout.
+  public void afterNextTurn(Runnable action) {
+    afterTurn.add(action);
+  }
+
+  /// Requests the state, on the loop's thread. The state is immutable, so it may be written slowly.
   ///
   /// @param taker gets null if the state machine cannot give its state now
   public void state(Consumer<@Nullable AppliedState> taker) {
@@ -215,6 +224,13 @@ public class Node {
   public @Nullable ValueStore values() {
     Parts started = parts;
     return started == null ? null : started.loop.snapshots().values();
+  }
+
+  /// The free space of the node's disk; null if it is unknown. It asks the file system.
+  public @Nullable Long freeBytes() {
+    ValueStore values = values();
+    long free = values == null ? Long.MAX_VALUE : values.files().disk().freeBytes();
+    return free == Long.MAX_VALUE ? null : free;
   }
 
   /// Takes the snapshots of this node; null until the node has begun.

@@ -3,11 +3,7 @@ package io.raftctl.node;
 import io.raftctl.api.Latencies;
 import io.raftctl.node.space.Memory;
 import io.raftctl.node.time.NodeClock;
-import io.raftctl.raft.NodeId;
-import io.raftctl.raft.Raft;
 import java.time.Duration;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -37,12 +33,12 @@ public final class NodeCounters {
   private final Latencies turns = new Latencies();
   private final AtomicLong syncNanosMax = new AtomicLong();
 
-  /// The number of entries that each follower lacked a moment ago; empty if this node does not
-  /// lead.
-  private volatile Map<NodeId, Long> lags = Map.of();
+  private final ProgressMonitor progress;
 
   /// The computed size of the state in the heap, a moment ago.
   private volatile long memoryBytes;
+
+  private volatile long heapBytes;
 
   /// The start of the current sync, or 0 if there is none.
   private volatile long syncBegunNanos;
@@ -53,6 +49,7 @@ public final class NodeCounters {
 
   NodeCounters(NodeClock clock) {
     this.clock = clock;
+    this.progress = new ProgressMonitor(clock);
   }
 
   public LongAdder elections() {
@@ -91,8 +88,8 @@ public final class NodeCounters {
     return syncNanosMax;
   }
 
-  public Map<NodeId, Long> lags() {
-    return lags;
+  public ProgressMonitor progress() {
+    return progress;
   }
 
   /// The time that the current sync has taken so far, with its write.
@@ -115,6 +112,7 @@ public final class NodeCounters {
     syncBegunNanos = 0;
     slowestRecentSyncNanos.accumulateAndGet(nanos, Math::max);
     syncs.add(nanos);
+    progress.synced(nanos);
     syncNanosMax.accumulateAndGet(nanos, Math::max);
   }
 
@@ -129,13 +127,12 @@ public final class NodeCounters {
     return memoryBytes;
   }
 
-  void sampleMemory(Memory memory) {
-    memoryBytes = memory.usedBytes().getAsLong();
+  public long heapBytes() {
+    return heapBytes;
   }
 
-  void sampleLags(Raft raft) {
-    Map<NodeId, Long> next = new TreeMap<>(raft.matchIndexes());
-    next.replaceAll((_, match) -> raft.last().index() - match);
-    lags = next;
+  void sampleMemory(Memory memory) {
+    heapBytes = memory.heapBytes();
+    memoryBytes = memory.usedBytes().getAsLong();
   }
 }

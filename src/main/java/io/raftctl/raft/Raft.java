@@ -548,6 +548,15 @@ public final class Raft {
     return matches;
   }
 
+  /// The state of each peer's replication; empty if this node does not lead.
+  public Map<NodeId, Progress.Summary> replication() {
+    Map<NodeId, Progress.Summary> peers = new TreeMap<>();
+    if (state.role instanceof Role.Leader leader) {
+      leader.peers.forEach((peer, progress) -> peers.put(peer, progress.summary(last().index())));
+    }
+    return peers;
+  }
+
   /// The next entry that this leader sends to a peer of [#matchIndexes].
   public long nextIndex(NodeId peer) {
     return Objects.requireNonNull(((Role.Leader) state.role).peers.get(peer)).nextIndex();

@@ -1,5 +1,6 @@
 package io.raftctl.server;
 
+import io.raftctl.api.health.Measurements;
 import io.raftctl.security.CertificateUse;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.transport.grpc.IoThread;
@@ -50,6 +51,15 @@ public final class NodeCertificates {
           .ifPresent(it -> first.putIfAbsent(String.valueOf(identity.files().certificate()), it));
     }
     return first;
+  }
+
+  List<Measurements.Certificate> expiries() {
+    return firstToEnd().entrySet().stream()
+        .map(
+            it ->
+                new Measurements.Certificate(
+                    it.getKey(), it.getValue().getNotAfter().toInstant().toEpochMilli()))
+        .toList();
   }
 
   /// Checks the certificates now, and again until the thread is closed.

@@ -27,6 +27,7 @@ import io.raftctl.server.routes.LivePage;
 import io.raftctl.server.routes.Pages;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.FaultControl;
+import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
@@ -265,9 +266,19 @@ public final class NodeServer implements AutoCloseable {
     certificates.follow(io, log::warn);
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
+    HealthService health =
+        new HealthService(
+            served, admin::health, settings.etcd().quotaBytes(), certificates::expiries);
     NodeServices layer =
         new NodeServices(
-            served, settings.etcd(), scheme, admin, peering.admission()::introduced, io, log);
+            served,
+            settings.etcd(),
+            scheme,
+            admin,
+            health,
+            peering.admission()::introduced,
+            io,
+            log);
     if (settings.etcd().isOfEtcdCommand()) {
       layer.keepAttributesIn(settings.data(), log::warn);
     }

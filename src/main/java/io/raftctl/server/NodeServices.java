@@ -34,9 +34,12 @@ import io.raftctl.service.CommandService;
 import io.raftctl.service.Identities;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.admin.AdminService;
+import io.raftctl.service.admin.FindingLog;
+import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.TokenExpiry;
 import io.raftctl.service.admin.TokenService;
 import io.raftctl.service.admin.UserService;
 import io.raftctl.service.store.StoreService;
@@ -62,6 +65,8 @@ public final class NodeServices implements AutoCloseable {
   private final AdminService admin;
   final MemberService members;
   final TokenService tokens;
+  final HealthService health;
+  final NodeLog log;
   private final Identities identities;
   private final RequestReports reports;
 
@@ -83,16 +88,24 @@ public final class NodeServices implements AutoCloseable {
       EtcdSettings settings,
       String scheme,
       Peers peers,
+      HealthService health,
       BiConsumer<NodeId, Address> introduced,
       IoThread io,
       NodeLog log) {
     this.reports = new RequestReports(log);
+    this.health = health;
+    this.log = log;
     Node node = served.node();
     KeyValueStore keys = served.store();
     this.background = new VirtualThreads(node, io);
     Admission admission =
         new Admission(
-            node, served.members(), keys, settings.operationsMax(), settings.requestBytesMax());
+            node,
+            served.members(),
+            keys,
+            settings.operationsMax(),
+            settings.requestBytesMax(),
+            settings.api().hasStrictAuth());
     LongSupplier random = () -> ThreadLocalRandom.current().nextLong();
     this.attributes = new KnownAttributes(served, peers, scheme);
     this.channels = new PeerChannels(io, served.credentials().identity());
@@ -101,12 +114,15 @@ public final class NodeServices implements AutoCloseable {
     this.members =
         new MemberService(served.cluster(), node, served.members(), peers, introduced, background);
     this.tokens = new TokenService(served, commands, admin);
-    tokens.start(background, System::currentTimeMillis);
-    this.identities = new Identities(node, settings.loginLifetime(), System::currentTimeMillis);
+    new TokenExpiry(commands, served::clusterMillis, background).start();
+    this.identities =
+        new Identities(
+            node, settings.loginLifetime(), served::clusterMillis, settings.api().hasStrictAuth());
     identities.start(background);
+    new FindingLog(health::own, log).start(background);
     this.requirement = new LeaderRequirement(node, background);
     ownMethods.addAll(new CommandMethods(commands, io).all());
-    ownMethods.addAll(new AdminMethods(served, members).all());
+    ownMethods.addAll(new AdminMethods(served, members, health).all());
     if (keys == null) {
       this.store = null;
       return;
@@ -132,9 +148,8 @@ public final class NodeServices implements AutoCloseable {
     etcdMethods.addAll(
         new ClusterMethods(
                 served, members, leader, link, attributes, ids, scheme, settings.learnersMax())
-            .all());
-    etcdMethods.addAll(
-        new MaintenanceMethods(served, store, admin, ids, settings.quotaBytes()).all());
+            .all(settings.api().hasStrictAuth()));
+    etcdMethods.addAll(new MaintenanceMethods(served, store, admin, ids, settings).all());
   }
 
   public AdminService admin() {

@@ -35,6 +35,7 @@ import io.raftctl.server.routes.MachineRoutes;
 import io.raftctl.server.routes.Route;
 import io.raftctl.server.routes.Router;
 import io.raftctl.server.routes.ToolRoutes;
+import io.raftctl.server.routes.UsageRoute;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
@@ -52,7 +53,14 @@ import org.jspecify.annotations.Nullable;
 final class RouteTable {
   /// The routes of the client port that the page uses.
   private static final List<String> OF_THE_PAGE =
-      List.of("/v1/events", "/v1/cluster", "/v1/keys", "/v1/submit", "/v1/block", "/v1/unblock");
+      List.of(
+          "/v1/events",
+          "/v1/cluster",
+          "/v1/health",
+          "/v1/keys",
+          "/v1/submit",
+          "/v1/block",
+          "/v1/unblock");
 
   /// The routes with which a new member of `raftctl etcd` finds its id.
   private static final List<String> FOR_NEW_MEMBERS = List.of("GET /v1/status", "GET /v1/members");
@@ -109,12 +117,14 @@ final class RouteTable {
       JsonGateway gateway = services.gateway(access);
       String version =
           "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%2$s\",\"storage\":\"%2$s\"}"
-              .formatted(EtcdSettings.VERSION, EtcdSettings.CLUSTER_VERSION);
+              .formatted(settings.version(), EtcdSettings.CLUSTER_VERSION);
       table.addAll(
           List.of(
               blocking("GET /kv/*", READ, keys::get).takes("prefix", "watch", "from").with(STORE),
               blocking("PUT /kv/*", WRITE, keys::put).takes("lease").with(STORE),
               blocking("DELETE /kv/*", WRITE, keys::delete).takes("prefix").with(STORE),
+              blocking("GET /v1/usage", READ, new UsageRoute(store)::answer)
+                  .takes("prefix", "depth", "limit", "separator"),
               quick("GET /version", READ, () -> RouteResponse.json(200, version))
                   .takesAny()
                   .with(WITHOUT_USER, CROSS_ORIGIN)));
@@ -133,14 +143,15 @@ final class RouteTable {
   private List<Route> own() {
     CommandRoutes commands = new CommandRoutes(served, services.commands);
     AdminRoutes admin =
-        new AdminRoutes(served, services.admin(), services.members, services.tokens);
+        new AdminRoutes(served, services.admin(), services.members, services.tokens, services.log);
     return List.of(
         Route.of("POST /v1/submit", WRITE, commands::submit).takes("node"),
         Route.of("POST /v1/read", READ, commands::read).with(WAITS),
         Route.of("POST /v1/outcome", WRITE, commands::outcome),
-        Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis"),
+        Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis", "stale"),
         quick("GET /v1/status", READ, () -> ok(served.report().json())),
         blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin().cluster().join().json())),
+        blocking("GET /v1/health", READ, (_, _) -> ok(services.health.cluster().json())),
         blocking("GET /v1/log", READ, admin::log)
             .takes("from", "waitMillis")
             .with(SHOWS_ALL_KEYS, WAITS),
@@ -154,6 +165,7 @@ final class RouteTable {
         quick("GET /v1/tokens", OPERATE, () -> ok(services.tokens.list().json())),
         blocking("POST /v1/tokens", OPERATE, admin::createToken),
         blocking("POST /v1/tokens/revoke", OPERATE, admin::revokeToken),
+        blocking("POST /v1/log-level", OPERATE, admin::setLogLevel),
         blocking("POST /v1/delay", BREAK, admin::delay),
         blocking("POST /v1/block", BREAK, (request, it) -> admin.changeLinks(request, it, true)),
         blocking(

@@ -102,8 +102,9 @@ public final class AccessControl {
     try {
       return permissions(client, admitted);
     } catch (RequestException refusal) {
-      if (refusal.refusal() != EtcdError.USER_EMPTY
-          && refusal.refusal() != EtcdError.INVALID_LOGIN) {
+      boolean lacksLogin =
+          refusal.refusal() == EtcdError.USER_EMPTY || refusal.refusal() == EtcdError.INVALID_LOGIN;
+      if (!lacksLogin || identities.isStrict()) {
         throw refusal;
       }
       return withoutAuth(client);
@@ -176,7 +177,7 @@ public final class AccessControl {
 
   private Permissions withAuth(
       @Nullable CertifiedName certificate, @Nullable String login, @Nullable Permissions admitted) {
-    if (certificate != null && port.isOfNode.test(certificate)) {
+    if (certificate != null && !Logins.isOfUser(login) && standsForNode(certificate)) {
       return Permissions.NODE;
     }
     if (login != null) {
@@ -190,5 +191,15 @@ public final class AccessControl {
     return identities
         .ofUser(certificate.commonName())
         .limitedBy(Identities.ofCertificate(certificate));
+  }
+
+  /// A client on a member's host may have a certificate for that host. If its common name is a
+  /// user, it counts as that user. A node with such a certificate still has the nodes' token.
+  private boolean standsForNode(CertifiedName certificate) {
+    boolean namesUser =
+        port.namesUsers
+            && certificate.nodes().isEmpty()
+            && identities.users().users().containsKey(certificate.commonName());
+    return !namesUser && port.isOfNode.test(certificate);
   }
 }

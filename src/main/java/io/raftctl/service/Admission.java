@@ -33,6 +33,7 @@ public final class Admission {
   private final @Nullable KeyValueStore store;
   private final int operationsMax;
   private final int requestBytesMax;
+  private final boolean compactionNeedsRoot;
 
   /// @param members the known addresses
   /// @param store null if a program is the state machine
@@ -43,12 +44,14 @@ public final class Admission {
       Map<NodeId, Address> members,
       @Nullable KeyValueStore store,
       int operationsMax,
-      int requestBytesMax) {
+      int requestBytesMax,
+      boolean compactionNeedsRoot) {
     this.node = node;
     this.members = members;
     this.store = store;
     this.operationsMax = operationsMax;
     this.requestBytesMax = requestBytesMax;
+    this.compactionNeedsRoot = compactionNeedsRoot;
   }
 
   Map<NodeId, Address> members() {
@@ -135,7 +138,10 @@ public final class Admission {
     return CommandSize.limit(requestBytesMax);
   }
 
-  private static void checkKeys(Caller caller, Request request) {
+  private void checkKeys(Caller caller, Request request) {
+    if (compactionNeedsRoot && request instanceof Request.Compact) {
+      caller.permissions().requireRootIfUser();
+    }
     // The keys of its lease decide about a revocation.
     Permissions client = caller.permissions();
     if (!client.hasAllKeys()

@@ -8,7 +8,6 @@ import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param permissions the permissions at the arrival of the request
 /// @param permissionCheck gives the permissions at a later time
-/// @param denials logs a denial that does not end the call with its own code
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
 /// @param memory the part of the node's budget that the request may use
@@ -26,7 +24,7 @@ public record Caller(
     ClientApi api,
     Permissions permissions,
     PermissionCheck permissionCheck,
-    Consumer<RequestException> denials,
+    RequestLog log,
     @Nullable RequestId writeId,
     Duration timeout,
     RequestMemory memory,
@@ -44,26 +42,25 @@ public record Caller(
         api,
         permissions,
         permissionCheck,
-        _ -> {},
+        RequestLog.NONE,
         null,
         api.timeout(),
         RequestMemory.UNLIMITED,
         Cancellation.NEVER);
   }
 
-  public Caller withDenials(Consumer<RequestException> log) {
+  public Caller withLog(RequestLog named) {
     return new Caller(
-        api, permissions, permissionCheck, log, writeId, timeout, memory, cancellation);
+        api, permissions, permissionCheck, named, writeId, timeout, memory, cancellation);
   }
 
   public Caller withMemory(RequestMemory limited) {
     return new Caller(
-        api, permissions, permissionCheck, denials, writeId, timeout, limited, cancellation);
+        api, permissions, permissionCheck, log, writeId, timeout, limited, cancellation);
   }
 
   public Caller withCancellation(Cancellation ofClient) {
-    return new Caller(
-        api, permissions, permissionCheck, denials, writeId, timeout, memory, ofClient);
+    return new Caller(api, permissions, permissionCheck, log, writeId, timeout, memory, ofClient);
   }
 
   /// A request calls this before it takes effect or shows keys, because its keys were compared with
@@ -143,13 +140,11 @@ public record Caller(
   }
 
   public Caller withWriteId(@Nullable RequestId id) {
-    return new Caller(
-        api, permissions, permissionCheck, denials, id, timeout, memory, cancellation);
+    return new Caller(api, permissions, permissionCheck, log, id, timeout, memory, cancellation);
   }
 
   public Caller withTimeout(Duration limit) {
-    return new Caller(
-        api, permissions, permissionCheck, denials, writeId, limit, memory, cancellation);
+    return new Caller(api, permissions, permissionCheck, log, writeId, limit, memory, cancellation);
   }
 
   /// This caller as a node that passes on the request of another client.
@@ -164,6 +159,6 @@ public record Caller(
   }
 
   private Caller with(ClientApi way, Permissions granted, PermissionCheck later) {
-    return new Caller(way, granted, later, denials, writeId, timeout, memory, cancellation);
+    return new Caller(way, granted, later, log, writeId, timeout, memory, cancellation);
   }
 }

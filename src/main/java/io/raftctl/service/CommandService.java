@@ -91,7 +91,7 @@ public final class CommandService {
     caller.permissions().require(ClientRole.WRITE);
     admission.admit(caller, command);
     admission.admitAttempt(caller, null);
-    propose(caller, header, command, caller.timeout(), done);
+    propose(caller, header, command, caller.timeout(), caller.log().observe(command, done));
   }
 
   /// Submits a write of the store that has passed [Admission#admit].
@@ -222,12 +222,14 @@ public final class CommandService {
     }
     admission.admit(caller, command);
     long changedAt = node.access().changedAt();
+    Consumer<Answer> observed = caller.log().observe(command, done);
     node.request(
         new NodeRequest.Read(command, consistency, delayed),
         caller.timeout(),
         answer ->
             load(
-                node.access().changedAt() == changedAt ? answer : ifAllowed(caller, answer), done));
+                node.access().changedAt() == changedAt ? answer : ifAllowed(caller, answer),
+                observed));
   }
 
   /// Reads the value of a reply on another thread, if it is on the disk.
@@ -286,7 +288,16 @@ public final class CommandService {
   }
 
   /// The state with everything that is committed now, for a snapshot.
-  public CompletableFuture<AppliedState> state(Caller caller) {
+  ///
+  /// @param mayBeStale whether the entries that this node has applied are enough
+  public CompletableFuture<AppliedState> state(Caller caller, boolean mayBeStale) {
+    if (mayBeStale && !node.hasCaughtUpOnce()) {
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE,
+          "this node has had no leader since its start, so it has not applied its log",
+          "ask another node, or stop this one and copy its data directory, which 'raftctl recover'"
+              + " reads");
+    }
     requireStartedProgram();
     if (program != null && !program.savable()) {
       throw new RequestException(
@@ -310,7 +321,11 @@ public final class CommandService {
                 }
               });
     }
-    node.confirm(caller.timeout(), () -> node.state(state::complete), failed);
+    if (mayBeStale) {
+      node.afterNextTurn(() -> node.state(state::complete));
+    } else {
+      node.confirm(caller.timeout(), () -> node.state(state::complete), failed);
+    }
     return state.thenApply(
         now -> {
           if (now == null) {

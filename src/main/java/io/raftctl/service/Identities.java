@@ -25,6 +25,7 @@ public final class Identities {
   private final Node node;
   private final LongSupplier clockMillis;
   private final Logins logins;
+  private final boolean isStrict;
   private final RoleKeys roleKeys = new RoleKeys();
 
   /// The permissions of the users at one revision of their table.
@@ -33,7 +34,10 @@ public final class Identities {
   private volatile Known known = new Known(0, Map.of());
 
   /// @param clockMillis the time since 1970
-  public Identities(Node node, Logins.Lifetime loginLifetime, LongSupplier clockMillis) {
+  /// @param isStrict whether the renewal of a lease needs a user too
+  public Identities(
+      Node node, Logins.Lifetime loginLifetime, LongSupplier clockMillis, boolean isStrict) {
+    this.isStrict = isStrict;
     this.node = node;
     this.clockMillis = clockMillis;
     this.logins = new Logins(loginLifetime, clockMillis);
@@ -61,6 +65,10 @@ public final class Identities {
 
   public Logins logins() {
     return logins;
+  }
+
+  boolean isStrict() {
+    return isStrict;
   }
 
   UserTable users() {

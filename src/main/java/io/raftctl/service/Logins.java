@@ -66,6 +66,12 @@ public final class Logins {
     return HexFormat.of().toHexDigits(hash.hashCode());
   }
 
+  /// Whether a token claims to be a user's login, valid or not. The nodes' token has only one part.
+  static boolean isOfUser(@Nullable String token) {
+    return token != null
+        && (token.equals(UserTable.LOGIN) || token.indexOf('.', UserTable.LOGIN.length()) >= 0);
+  }
+
   /// The user of a token; null if the token is not valid.
   ///
   /// @param isNew whether a request begins. A running stream outlasts the lifetime of its token,

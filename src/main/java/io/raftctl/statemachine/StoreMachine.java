@@ -61,4 +61,10 @@ public interface StoreMachine extends StateMachine {
   ///
   /// @param revision the revision to continue with; 0 to keep the current one
   void beginRestored(long revision);
+
+  /// The index of the last command that has deleted several keys; 0 if a compaction was requested
+  /// since.
+  default long lastBulkDeletion() {
+    return 0;
+  }
 }

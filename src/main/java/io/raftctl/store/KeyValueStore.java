@@ -68,6 +68,8 @@ public final class KeyValueStore implements StoreMachine {
   /// since then.
   private volatile boolean quotaReached;
 
+  private long lastBulkDeletion;
+
   private volatile Runnable onChange = () -> {};
 
   /// The deletion that [#prepare] has begun for the next command; null if that command needs no
@@ -122,11 +124,21 @@ public final class KeyValueStore implements StoreMachine {
     if (outcome == null) {
       outcome = Outcome.of(command, space, values);
     }
+    if (outcome.next().size() < space.size() - 1) {
+      lastBulkDeletion = index;
+    } else if (RequestFormat.isCompaction(command)) {
+      lastBulkDeletion = 0;
+    }
     if (!outcome.next().equals(space)) {
       values.keep(outcome.added());
       replace(outcome.next());
     }
     return outcome.reply();
+  }
+
+  @Override
+  public long lastBulkDeletion() {
+    return lastBulkDeletion;
   }
 
   /// The outcome that [#prepare] has computed; null if that was for a command that did not run.

@@ -52,6 +52,18 @@ public final class ReadableText {
     }
   }
 
+  /// A request with its keys alone, for the log of a node.
+  public static String withoutValues(Request request) {
+    return switch (request) {
+      case Request.Put put -> "put " + word(put.key());
+      case Request.Txn txn ->
+          "txn"
+              + list(" then ", txn.success(), "; ", ReadableText::withoutValues)
+              + list(" else ", txn.failure(), "; ", ReadableText::withoutValues);
+      default -> request(request);
+    };
+  }
+
   /// The reply in words. It is negative if the request was refused, or if it was a transaction
   /// whose conditions did not hold. Replies to text commands stay as they are. For a reply from a
   /// session, this takes constant time.

@@ -1,10 +1,12 @@
 package io.raftctl.transport;
 
 import io.raftctl.api.Latencies;
+import io.raftctl.api.health.LinkFailure;
 import io.raftctl.raft.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the messages between this node and its peers since the start. Any thread may count and
 /// read.
@@ -32,6 +34,11 @@ public final class MessageCounts {
   /// The round trip times to the peers.
   private final RoundTrips roundTrips = new RoundTrips();
 
+  private final PeerClocks clocks = new PeerClocks();
+
+  /// The reason why each peer has not answered the last attempt to reach it.
+  private final Map<NodeId, LinkFailure> linkFailures = new ConcurrentHashMap<>();
+
   /// Streams that this node refused, such as from another cluster, from a removed node, to a wrong
   /// address, or with a malformed message.
   private final LongAdder refused = new LongAdder();
@@ -54,6 +61,23 @@ public final class MessageCounts {
 
   public RoundTrips roundTrips() {
     return roundTrips;
+  }
+
+  public PeerClocks clocks() {
+    return clocks;
+  }
+
+  public void linkFailed(NodeId peer, LinkFailure failure) {
+    linkFailures.put(peer, failure);
+    clocks.forget(peer);
+  }
+
+  public void linkWorks(NodeId peer) {
+    linkFailures.remove(peer);
+  }
+
+  public @Nullable LinkFailure linkFailure(NodeId peer) {
+    return linkFailures.get(peer);
   }
 
   public LongAdder refused() {

@@ -50,6 +50,9 @@ class ImpostorEndToEndTest {
             "--join=" + String.join(",", addresses.subList(0, 3)));
     impostor.assertExit(5);
     assertThat(impostor.err()).contains("has lost its data directory");
+    for (String member : List.of("1", "2", "3")) {
+      assertThat(shell.log(member)).doesNotContain("denied");
+    }
     assertThat(shell.run("member", "ls").out()).isEqualTo(members);
     shell.assertOk("1\n", "get", "a");
     assertThat(shell.leader()).isEqualTo(leader);

@@ -185,7 +185,7 @@ class ClusterClientTest {
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
       Address exposed = new Address("0.0.0.0", node.endpoint().port());
       NodeClient elsewhere = new NodeClient(exposed, credentials, Deadline.after(TIMEOUT));
-      assertThat(problem(elsewhere::snapshot))
+      assertThat(problem(() -> elsewhere.snapshot(false)))
           .isEqualTo(
               new Problem(
                   ErrorCode.DENIED,

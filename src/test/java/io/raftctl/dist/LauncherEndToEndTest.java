@@ -197,6 +197,17 @@ class LauncherEndToEndTest extends InstalledLauncher {
       assertThat(run.out()).startsWith("raftctl ");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"node", "get"})
+    void requestedGcLogIsWritten(String command) throws Exception {
+      Path log = temp.resolve("gc.log");
+      raftctl(command, "--help")
+          .with("JAVA_TOOL_OPTIONS", "'-Xlog:gc:file=" + log + "'")
+          .run()
+          .assertExit(0);
+      assertThat(log).content().contains("Using ");
+    }
+
     @Test
     void otherOptionsAreNotTakenForACollector() throws Exception {
       ProcessRun run =
@@ -302,6 +313,8 @@ class LauncherEndToEndTest extends InstalledLauncher {
       assertThat(node.run().out()).contains("Tier2ProfileDelayFactor=1");
       Files.writeString(java.resolve("release"), "JAVA_VERSION=\"26\"\n");
       assertThat(node.run().out()).contains("+UseG1GC").doesNotContain("Diagnostic", "Delay");
+      Files.writeString(java.resolve("release"), "JAVA_VERSION=\"27\"\n");
+      assertThat(node.run().out()).contains("-XX:G1IHOP=50").doesNotContain("InitiatingHeap");
     }
 
     /// Otherwise the first file that Java opens gets the number of the closed stream.

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The rules of `docs/operate/users.md` that one node in this process can show.
 ///
@@ -213,6 +214,9 @@ class UserPermissionsTest {
           readAll  | both     | /v1/log                    | ""
           readAll  | both     | /v1/keys                   | ""
           readAll  | both     | /v1/events?follow=false    | ""
+          readAll  | both     | /v1/usage                  | ""
+          none     | stranger | /v1/health                 | ""
+          root     | writeAll | /v1/log-level              | {'level':'info'}
           none     | stranger | /v1/status                 | ""
           none     | stranger | /v1/members                | ""
           none     | stranger | /metrics                   | ""
@@ -233,6 +237,20 @@ class UserPermissionsTest {
   void requestNeedsItsPermission(String allowed, String denied, String path, String json) {
     assertThat(ask(denied, path, json).body()).containsAnyOf("denied", "user name is empty");
     assertDone(allowed, path, json);
+  }
+
+  /// etcd had these bypasses: CVE-2026-33343 and CVE-2026-44283.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'request_range':{'key':<a>}",
+        "'request_put':{'key':<a>,'prev_kv':true}",
+        "'request_put':{'key':<b2>,'lease':102}"
+      })
+  void nestedTransactionNeedsThePermissionsOfItsOperations(String operation) {
+    String nested = "{'success':[{'request_txn':{'failure':[{" + operation + "}]}}]}";
+    assertThat(status("write", "/v3/kv/txn", nested)).isEqualTo(403);
+    assertDone("root", "/v3/kv/txn", nested);
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +33,7 @@ class UserAccessTest {
   private final EchoNode node = new EchoNode(new NodeId("1"));
   private Instant now = Instant.parse("2030-01-01T00:00:00Z");
   private final Identities identities =
-      new Identities(node, Logins.Lifetime.DEFAULT, () -> now.toEpochMilli());
+      new Identities(node, Logins.Lifetime.DEFAULT, () -> now.toEpochMilli(), false);
   private final AccessControl plain = port(false, false);
 
   @BeforeEach
@@ -75,7 +76,7 @@ class UserAccessTest {
 
   private boolean maySubmit(Credentials client, String command) {
     try {
-      new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20)
+      new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20, false)
           .admit(
               plain.admit(client, ClientRole.WRITE, ClientApi.RAFTCTL),
               Bytes.of(command).toArray());
@@ -290,5 +291,27 @@ class UserAccessTest {
 
     assertThat(port(true, true).check(new Credentials(name, null, true), ClientRole.OPERATE))
         .isEqualTo(Permissions.NODE);
+  }
+
+  @Test
+  void certificateOfAMembersHostDoesNotOverrideAUser() {
+    var port =
+        new AccessControl(
+            identities,
+            new AccessControl.Port(true, true, true, false, name -> name.isNode("1", "db1")));
+    BiFunction<String, @Nullable String, String> holder =
+        (commonName, token) -> {
+          var host = new CertifiedName(List.of(), List.of(), List.of("db1"), Set.of(), commonName);
+          return port.check(new Credentials(host, token, true), ClientRole.READ).holder();
+        };
+
+    assertThat(holder.apply("db1", token("ann"))).isEqualTo("user ann");
+    assertThat(holder.apply("ann", null)).isEqualTo("user ann");
+    assertThat(holder.apply("ann", node.access.users().nodeToken())).isEqualTo("a node");
+    assertThat(holder.apply("db1", "login.ofAnEarlierKey")).isEqualTo("a node");
+    assertThatThrownBy(() -> holder.apply("ann", "login.forged")).hasMessage("invalid auth token");
+    String expired = token("ann");
+    now = now.plusSeconds(301);
+    assertThatThrownBy(() -> holder.apply("db1", expired)).hasMessage("invalid auth token");
   }
 }

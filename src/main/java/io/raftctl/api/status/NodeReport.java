@@ -242,7 +242,7 @@ public record NodeReport(
   }
 
   /// Whether no link between this node and `peer` is cut at this node.
-  boolean isLinkedTo(String peer) {
+  public boolean isLinkedTo(String peer) {
     return canSendTo(peer) && !blockedLinks.contains(peer + ">" + id);
   }
 

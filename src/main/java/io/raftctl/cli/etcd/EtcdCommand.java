@@ -2,12 +2,12 @@ package io.raftctl.cli.etcd;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
+import io.raftctl.api.Build;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.node.ConsoleLog;
 import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.cli.terminal.Console;
@@ -63,8 +63,8 @@ public final class EtcdCommand extends Subcommand {
     List<String> notes = new ArrayList<>();
     FlagValues given = flags.values(console.env(), console.directory(), notes::add);
     if (given.isOn("version")) {
-      report.line("etcd Version: " + EtcdSettings.VERSION);
-      report.line("raftctl Version: " + VersionCommand.version());
+      report.line("etcd Version: " + EtcdSettings.version(given.isOn("strict-auth")));
+      report.line("raftctl Version: " + Build.version());
       return ExitCode.DONE;
     }
     String name = given.text("name", FlagSettings.NAME);

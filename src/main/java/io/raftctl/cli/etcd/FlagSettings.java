@@ -172,7 +172,8 @@ final class FlagSettings {
         grpc,
         !flags.has("enable-grpc-gateway") || flags.isOn("enable-grpc-gateway"),
         flags.list("cors"),
-        passwordCost(flags));
+        passwordCost(flags),
+        flags.isOn("strict-auth"));
   }
 
   /// As in etcd, a cost that bcrypt does not have stands for the default.

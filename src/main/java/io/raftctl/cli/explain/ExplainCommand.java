@@ -14,7 +14,6 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.node.events.Event;
-import io.raftctl.node.events.EventParser;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -37,12 +36,19 @@ public final class ExplainCommand extends Subcommand {
           "TIME",
           "With --from: the time in the recorded run, as 450ms or 12.3s (default: its end).",
           RunTime::parse);
+  private final OptionSpec check =
+      syntax.flag("--check", "Show only the health, and exit with 1 if there is a problem.");
+  private final OptionSpec save =
+      syntax.file(
+          "--save",
+          "FILE",
+          "Save the health of all nodes for a bug report, without keys or secrets.");
   private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
   protected String help() {
     return """
-    Explain the state of the cluster by the rules of Raft.
+    Explain the state of the cluster, its problems and their remedies.
 
       leader      why a node leads, or why none does
       node ID     the role of a node, and its last votes and refusals
@@ -54,6 +60,7 @@ public final class ExplainCommand extends Subcommand {
 
     Examples:
       raftctl explain
+      raftctl explain --save health.json
       raftctl explain node 2
       raftctl scenario run stale-leader --report run.html
       raftctl explain index 4 --from run.html --at 1.2s
@@ -67,6 +74,16 @@ public final class ExplainCommand extends Subcommand {
     Long moment = at.getValue();
     if (page == null && moment != null) {
       return report.misused("--at needs a recorded run", "name its HTML report with --from");
+    }
+    if (page == null && wanted instanceof Subject.Cluster) {
+      LiveCluster cluster = new LiveCluster(client.admin(report.console()), report);
+      return Options.isSet(check) || save.getValue() != null
+          ? cluster.check(Options.isSet(check), save.getValue())
+          : cluster.explain();
+    }
+    if (Options.isSet(check) || save.getValue() != null) {
+      return report.misused(
+          "--check and --save are for a whole running cluster", "leave out the subject and --from");
     }
     if (page == null) {
       return live(wanted, client.client(report.console()), report);
@@ -110,16 +127,6 @@ public final class ExplainCommand extends Subcommand {
     if (wanted instanceof Subject.Request(String id)) {
       return new LiveRequest(Options.read(() -> RequestId.parse(id)), cluster, report).explain();
     }
-    EventParser parser = new EventParser();
-    ExplainedRun run = new ExplainedRun();
-    try {
-      new AdminClient(cluster).events().forEach(event -> run.accept(parser.parse(event)));
-    } catch (IllegalArgumentException e) {
-      throw ClusterException.local(
-          "the events of the cluster are damaged: " + e.getMessage(),
-          "update the nodes and this raftctl to the same release");
-    }
-    long now = run.atMicros();
-    return new Printer(report, now, at -> RunTime.ago(now - at)).print(wanted, run);
+    return new LiveCluster(new AdminClient(cluster), report).explain(wanted);
   }
 }

@@ -7,6 +7,9 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
+import io.raftctl.api.health.ClusterHealth;
+import io.raftctl.api.health.HealthFinding;
+import io.raftctl.api.health.WriteQuorum;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.lab.page.explanation.Explanation;
@@ -22,6 +25,7 @@ import java.util.StringJoiner;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Prints the explanation of a subject, and the last events that concern it.
 final class Printer {
@@ -98,15 +102,32 @@ final class Printer {
     print(explanations, lastEvents(run, concerns));
   }
 
+  /// The measured health replaces a conclusion from the events that contradicts it.
+  void print(ClusterHealth health, ExplainedRun run) {
+    WriteQuorum quorum = health.quorum();
+    Explanation cluster =
+        run.agreesWith(quorum) ? run.cluster() : new Explanation(quorum.summary(), List.of());
+    print(List.of(cluster), lastEvents(run, it -> !it.sentence().minor()), health);
+  }
+
   void print(List<Explanation> explanations, List<Moment> events) {
+    print(explanations, events, null);
+  }
+
+  private void print(
+      List<Explanation> explanations, List<Moment> events, @Nullable ClusterHealth health) {
     List<String> meanings = meanings(explanations, events);
     if (report.json()) {
-      report.line(json(explanations, events).and("words", meanings));
+      JsonData json = json(explanations, events).and("words", meanings);
+      report.line(health == null ? json : json.and("health", health.json()));
       return;
     }
     for (Explanation explanation : explanations) {
       report.line(Problem.oneLine(explanation.title()));
       explanation.sentences().forEach(it -> line("  ", it));
+    }
+    if (health != null) {
+      printFindings(health, report);
     }
     if (!events.isEmpty()) {
       report.line("");
@@ -117,6 +138,18 @@ final class Printer {
       report.line("");
       report.line("Words:");
       meanings.forEach(it -> report.line("  " + it));
+    }
+  }
+
+  static void printFindings(ClusterHealth health, Report report) {
+    List<HealthFinding> findings = health.findings();
+    if (!findings.isEmpty()) {
+      report.line("");
+      report.line("Problems:");
+    }
+    for (HealthFinding finding : findings) {
+      report.line("  " + finding.kind().code() + ": " + Problem.oneLine(finding.evidence()));
+      report.line("    " + Problem.oneLine(finding.remedy()));
     }
   }
 

@@ -106,6 +106,7 @@ final class PageServer implements Routes, AutoCloseable {
         case "GET /v1/events" -> page.events(request);
         case "POST /v1/process" -> process(request);
         case "GET /v1/cluster",
+            "GET /v1/health",
             "GET /v1/keys",
             "POST /v1/submit",
             "POST /v1/block",

@@ -31,10 +31,12 @@ public final class RecoverCommand extends Subcommand {
       syntax.option(
           "--cluster", "NAME", "The new cluster's name (default: derived from the old one).");
   private final OptionSpec giveUp =
-      syntax.longInteger(
-          "--give-up",
-          "N",
-          "Drop the corrupt entry N and all later ones. Use it only if no other copy exists.");
+      syntax.add(
+          OptionSpec.builder("--before", "--give-up")
+              .paramLabel("N")
+              .type(Long.class)
+              .description(
+                  "Drop entry N and all later ones, as after a mistake or a corrupt entry."));
   private final OptionSpec giveUpValues =
       syntax.flag("--give-up-values", "Drop the keys with corrupt values, and the history.");
   private final OptionSpec dryRun =
@@ -44,12 +46,14 @@ public final class RecoverCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Recover from a lost quorum, using one node's data.
+    Recover from a lost quorum or a mistake, using one node's data.
 
-    Use it only if a majority of the nodes is lost for good. Entries that the remaining
+    It creates a new cluster, for example if a majority is lost for good. Entries that the remaining
     node never received are lost. If several nodes remain, run it with --dry-run for
     each, and choose the one with the highest last term; among equal terms, the one with
     the highest last entry. Then run it once for each new node, with the same --from.
+    To undo a deletion with --before, see docs/operate/undo.md.
+
     Exit code 6: a node uses the directory, or it is corrupt.
 
     Examples:
@@ -178,7 +182,11 @@ public final class RecoverCommand extends Subcommand {
     String why =
         survivor.givenUp() == 0
             ? "this node never received them"
-            : "entry " + survivor.givenUp() + " is damaged on its disk";
+            : "entry "
+                + survivor.givenUp()
+                + (survivor.isGivenUpEntryDamaged()
+                    ? " is damaged on its disk"
+                    : " is intact, and is dropped on request");
     report.line("lost       entries after %d, if there were any: %s".formatted(last, why));
     report.line(
         "new        cluster %s, which refuses the nodes of the old one; node %s, term %d"

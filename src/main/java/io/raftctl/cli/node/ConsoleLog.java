@@ -7,7 +7,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Locale;
 
 /// The log of a node on standard error, as text or as one object of JSON a line.
@@ -19,17 +18,15 @@ public final class ConsoleLog implements NodeLog {
     WARN,
     ERROR;
 
-    static final List<String> WORDS = List.of("debug", "info", "warn", "error");
-
     /// @throws IllegalArgumentException if there is no such level
     public static Level parse(String word) {
-      return valueOf(Options.oneOf(word, WORDS.toArray(String[]::new)).toUpperCase(Locale.ROOT));
+      return valueOf(Options.oneOf(word, LEVELS.toArray(String[]::new)).toUpperCase(Locale.ROOT));
     }
   }
 
   private final Console console;
   private final String node;
-  private final Level lowest;
+  private volatile Level lowest;
   private final boolean isJson;
 
   /// @param lowest lines of a lower level are left out
@@ -38,6 +35,11 @@ public final class ConsoleLog implements NodeLog {
     this.node = node;
     this.lowest = lowest;
     this.isJson = isJson;
+  }
+
+  @Override
+  public void setLevel(String level) {
+    lowest = Level.parse(level);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.raftctl.cli.node;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
@@ -120,9 +121,11 @@ final class NodeOptions {
           "Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).");
   private final OptionSpec insecure =
       syntax.flag("--insecure", "Do not warn if other hosts can reach the node without TLS.");
+  private final OptionSpec strictAuth =
+      syntax.flag("--strict-auth", "Use the stricter rules for users; see docs/operate/users.md.");
   private final OptionSpec logLevel =
       syntax.option(
-          "--log-level", "LEVEL", ConsoleLog.Level.WORDS, "debug, info (default), warn or error.");
+          "--log-level", "LEVEL", NodeLog.LEVELS, "debug, info (default), warn or error.");
   private final OptionSpec logFormat =
       syntax.option("--log-format", "NAME", List.of("text", "json"), "text (default) or json.");
   private final OptionSpec readyFile =
@@ -232,7 +235,10 @@ final class NodeOptions {
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
         tls,
-        EtcdSettings.ofNode(value(history, env, "", NodeOptions::parseHistory)),
+        EtcdSettings.ofNode(
+            value(history, env, "", NodeOptions::parseHistory),
+            Options.isSet(strictAuth)
+                || value("RAFTCTL_STRICT_AUTH", env, "no", NodeOptions::parseYes)),
         Options.isSet(rejoin) || value("RAFTCTL_REJOIN", env, "no", NodeOptions::parseYes));
   }
 

@@ -1,9 +1,13 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Amounts;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.Table;
+import io.raftctl.api.health.ClusterHealth;
+import io.raftctl.api.health.Measurements;
+import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
@@ -14,9 +18,11 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -46,6 +52,10 @@ public final class StatusCommand extends Subcommand {
   private final OptionSpec watch = syntax.flag("--watch", "Refresh until Ctrl-C.");
   private final OptionSpec interval =
       syntax.duration("--interval", "Time between two refreshes (default: 1s).");
+  private final OptionSpec wide =
+      syntax.flag(
+          "--wide",
+          "Also show the version, data size and free space of each node, and the health.");
   private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
@@ -57,6 +67,7 @@ public final class StatusCommand extends Subcommand {
 
     Examples:
       raftctl status
+      raftctl status --wide
       raftctl status --watch
       raftctl status -o json | jq -r .leader
     """;
@@ -70,7 +81,7 @@ public final class StatusCommand extends Subcommand {
       return ExitCode.DONE;
     }
     ClusterStatus status = cluster.status();
-    show(status, report);
+    show(status, health(cluster), report);
     return status.leader() == null ? ExitCode.NEGATIVE : ExitCode.DONE;
   }
 
@@ -81,8 +92,9 @@ public final class StatusCommand extends Subcommand {
     while (!report.console().isClosed()) {
       try {
         ClusterStatus status = cluster.status();
+        ClusterHealth health = health(cluster);
         report.console().out().print(repaint);
-        show(status, report);
+        show(status, health, report);
       } catch (ClusterException e) {
         report.console().out().print(repaint);
         report.fail(e.problem());
@@ -94,14 +106,27 @@ public final class StatusCommand extends Subcommand {
     }
   }
 
-  private static void show(ClusterStatus status, Report report) {
+  private @Nullable ClusterHealth health(AdminClient cluster) {
+    return Options.isSet(wide) ? cluster.health() : null;
+  }
+
+  private static void show(ClusterStatus status, @Nullable ClusterHealth health, Report report) {
     if (report.json()) {
-      report.line(status.json());
+      JsonObject json = status.json();
+      if (health != null) {
+        json.put("health", health.json());
+      }
+      report.line(json);
       return;
     }
     String leader = status.leader() == null ? "no leader" : "leader " + status.leader();
     report.line("cluster " + status.cluster() + ", " + leader + ", term " + status.term());
-    report.line(table(status).toString());
+    report.line(table(status, health).toString());
+    if (health != null) {
+      report.line(
+          health.quorum().summary()
+              + (health.findings().isEmpty() ? "" : " 'raftctl explain' shows the problems."));
+    }
     String earlier = status.earlierReleases();
     if (!earlier.isEmpty()) {
       report.line(earlier + "; the cluster uses new formats after the upgrade of all nodes");
@@ -125,13 +150,32 @@ public final class StatusCommand extends Subcommand {
         .collect(Collectors.joining(", "));
   }
 
-  private static Table table(ClusterStatus status) {
-    Table table = new Table(COLUMNS.stream().map(StatusCommand::heading).toArray());
+  private static Table table(ClusterStatus status, @Nullable ClusterHealth health) {
+    Stream<String> more = health == null ? Stream.empty() : Stream.of("VERSION", "DATA", "FREE");
+    Table table =
+        new Table(Stream.concat(COLUMNS.stream().map(StatusCommand::heading), more).toArray());
     for (ClusterStatus.Row node : status.nodes()) {
       JsonObject json = node.json();
-      table.row(COLUMNS.stream().map(it -> cell(json.get(it))).toArray());
+      List<String> cells = new ArrayList<>(COLUMNS.stream().map(it -> cell(json.get(it))).toList());
+      if (health != null) {
+        cells.addAll(
+            health
+                .node(node.id())
+                .filter(NodeHealth::isMeasured)
+                .map(it -> wideCells(it.measurements()))
+                .orElse(List.of("-", "-", "-")));
+      }
+      table.row(cells.toArray());
     }
     return table;
+  }
+
+  private static List<String> wideCells(Measurements node) {
+    Long free = node.space().freeBytes();
+    return List.of(
+        node.version(),
+        Amounts.bytes(node.space().dataBytes()),
+        free == null ? "-" : Amounts.bytes(free));
   }
 
   private static String heading(String field) {

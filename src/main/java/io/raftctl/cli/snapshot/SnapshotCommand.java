@@ -30,6 +30,8 @@ public final class SnapshotCommand extends Subcommand {
           List.of("raftctl", "etcd"),
           "For save: raftctl or etcd (default: raftctl).",
           it -> Options.oneOf(it, "raftctl", "etcd"));
+  private final OptionSpec stale =
+      syntax.flag("--stale", "For save: do without a leader; the latest writes may be missing.");
   private final RestoreFlags changes = new RestoreFlags(syntax);
   private final ClientOptions client = new ClientOptions(syntax);
 
@@ -63,6 +65,7 @@ public final class SnapshotCommand extends Subcommand {
     }
     if (!chosen.equals("save")) {
       Options.refuse(action, "the format of a file is recognized", format);
+      Options.refuse(action, "use it with 'snapshot save'", stale);
     }
     SnapshotFiles files = new SnapshotFiles(report);
     String name = file.getValue();
@@ -76,7 +79,7 @@ public final class SnapshotCommand extends Subcommand {
     return switch (chosen) {
       case "save" ->
           new SnapshotSave(client.admin(report.console()), "etcd".equals(format.getValue()), report)
-              .save(name);
+              .save(name, Options.isSet(stale));
       case "verify" -> files.verify(name);
       default -> restore(files, name, report);
     };

@@ -14,16 +14,21 @@ import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotFile;
+import io.raftctl.storage.snapshot.SnapshotFormat;
 import io.raftctl.storage.snapshot.SnapshotReader;
+import io.raftctl.store.keyspace.KeyCensus;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeySpaceFormat;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,17 +50,37 @@ public final class SnapshotFiles {
         printIntact(ofEtcd, name);
         return ExitCode.DONE;
       }
-      SnapshotReader found = read(input, name);
-      String cluster = found.header().cluster();
-      report.print(
-          "%s is intact: cluster %s, %s".formatted(name, cluster, text(found.snapshot())),
-          json(found));
+      verify(new SnapshotReader(input, name));
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
       return report.negative("damaged", String.valueOf(e.getMessage()), DAMAGED_HINT);
     } catch (NoSuchFileException e) {
       return missing(name);
     }
+  }
+
+  private void verify(SnapshotReader reader) throws IOException {
+    List<KeyCensus.Count> counts = new ArrayList<>();
+    Snapshot snapshot =
+        reader.sections(
+            (number, section) -> {
+              if (number == SnapshotFormat.STATE && !reader.isCheckpoint()) {
+                Optional.ofNullable(KeySpaceFormat.count(section)).ifPresent(counts::add);
+              }
+            });
+    String text =
+        "%s is intact: cluster %s, %s"
+            .formatted(reader.name(), reader.header().cluster(), text(snapshot));
+    if (counts.isEmpty()) {
+      report.print(text, json(reader));
+      return;
+    }
+    KeyCensus.Count count = counts.getFirst();
+    report.print(
+        text
+            + "\nrevision %d, %d %s"
+                .formatted(count.revision(), count.keys(), count.keys() == 1 ? "key" : "keys"),
+        json(reader).and("revision", count.revision()).and("keys", count.keys()));
   }
 
   private void printIntact(EtcdSnapshot.Content found, String name) {

@@ -32,13 +32,13 @@ final class SnapshotSave {
     this.report = report;
   }
 
-  ExitCode save(String name) throws IOException {
+  ExitCode save(String name, boolean mayBeStale) throws IOException {
     Path file = report.console().directory().resolve(name);
     if (!name.equals("-") && Files.exists(file) && !Files.isRegularFile(file)) {
       return report.failed( // A rename would replace a device or a pipe with a file.
           name + " is not a regular file", "name a file, or - for standard output");
     }
-    try (SnapshotStream stream = cluster.snapshot()) {
+    try (SnapshotStream stream = mayBeStale ? cluster.staleSnapshot() : cluster.snapshot()) {
       return name.equals("-") ? toOutput(stream) : toFile(stream, name, file);
     }
   }

@@ -141,7 +141,8 @@ public final class SnapshotSaver {
     if (isUpkeepDue) {
       isUpkeepDue = false;
       upkeep(state);
-      needsSpace |= keys != null && policy.wantsSnapshot((KeySpace) keys.state());
+      needsSpace |=
+          keys != null && policy.wantsSnapshot((KeySpace) keys.state(), keys.lastBulkDeletion());
     }
     if (needsSpace && !isSpaceWanted) {
       saving = true;

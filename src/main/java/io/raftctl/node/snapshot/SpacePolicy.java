@@ -17,6 +17,10 @@ final class SpacePolicy {
   /// 15 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int IDLE_TICKS = 1000;
 
+  /// An hour. The log and the old values stay so long after a deletion of many keys, which may have
+  /// been a mistake.
+  private static final int UNDO_TICKS = 240 * IDLE_TICKS;
+
   /// The log's files are removed within this time after a snapshot.
   private static final int SETTLE_TICKS = 100;
 
@@ -28,6 +32,8 @@ final class SpacePolicy {
 
   private long ticksSinceJob;
   private long ticksSinceEntry;
+  private long ticksSinceDeletion;
+  private long lastDeletion;
 
   /// Whether entries were applied since the last snapshot that has freed space, or there was none.
   private boolean hasChanged = true;
@@ -49,6 +55,7 @@ final class SpacePolicy {
   void tick(boolean isSaving) {
     ticksSinceJob++;
     ticksSinceEntry++;
+    ticksSinceDeletion++;
     if (!space.isLow()) {
       hasTried = false;
       futileTicks = 0;
@@ -84,11 +91,19 @@ final class SpacePolicy {
   }
 
   /// Called from time to time, unless a snapshot is in progress.
-  boolean wantsSnapshot(KeySpace keys) {
+  ///
+  /// @param deletion see [io.raftctl.statemachine.StoreMachine#lastBulkDeletion]
+  boolean wantsSnapshot(KeySpace keys, long deletion) {
+    if (deletion != lastDeletion) {
+      lastDeletion = deletion;
+      ticksSinceDeletion = 0;
+    }
+    boolean mayBeUndone = deletion != 0 && ticksSinceDeletion < UNDO_TICKS && !space.isNearlyFull();
     boolean hasShrunk = keys.bytes() < dataBytes;
     dataBytes = keys.bytes();
     boolean isIdle = ticksSinceJob >= IDLE_TICKS;
-    return hasChanged && (space.isLow() ? hasShrunk || isIdle : isIdle && hasManyUnusedValues());
+    return hasChanged
+        && (space.isLow() ? hasShrunk || isIdle : isIdle && !mayBeUndone && hasManyUnusedValues());
   }
 
   private boolean hasManyUnusedValues() {

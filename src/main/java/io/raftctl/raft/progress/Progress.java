@@ -106,6 +106,13 @@ public final class Progress {
     this.timeoutTicks = timeoutTicks;
   }
 
+  /// @param lag the number of entries that the peer lacks
+  public record Summary(long lag, boolean isSilent, int stalledTicks) {}
+
+  public Summary summary(long lastIndex) {
+    return new Summary(lastIndex - matchIndex, silent(), stalledTicks);
+  }
+
   public long matchIndex() {
     return matchIndex;
   }

@@ -2,17 +2,23 @@ package io.raftctl.server.connection;
 
 import io.raftctl.api.Latencies;
 import io.raftctl.api.NodeLog;
+import io.raftctl.node.Answer;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.RequestLog;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Counts and times the requests of all ports, and logs denials and the acts of operators. Any
@@ -23,6 +29,7 @@ public final class RequestReports {
 
   private final NodeLog log;
   private final RateLimitedLog denials;
+  private final ExpensiveRequests expensive;
   private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
 
   /// A method of gRPC or a route, with its requests since the start.
@@ -40,6 +47,7 @@ public final class RequestReports {
 
   public RequestReports(NodeLog log) {
     this.log = log;
+    this.expensive = new ExpensiveRequests(log, System::nanoTime, Thread::startVirtualThread);
     this.denials = new RateLimitedLog(log::warn, DENIALS_MAX);
   }
 
@@ -58,7 +66,7 @@ public final class RequestReports {
   }
 
   /// One request.
-  public final class Running {
+  public final class Running implements RequestLog {
     private final Kind kind;
     private final Credentials client;
     private final long begunNanos = System.nanoTime();
@@ -73,7 +81,7 @@ public final class RequestReports {
     /// Notes the identity of the client for the log.
     public Caller admitted(Caller caller) {
       permissions = caller.permissions();
-      return caller.withDenials(this::logIfDenied);
+      return caller.withLog(this);
     }
 
     /// Logs an act of an operator with an identity.
@@ -117,14 +125,25 @@ public final class RequestReports {
         kind.times.add(nanos);
       }
       if (failure != null && RequestException.unwrap(failure) instanceof RequestException problem) {
-        logIfDenied(problem);
+        denied(problem);
       }
       if (log.showsDebug()) {
         log.debug("%s: %s after %d ms".formatted(description(), status, nanos / 1_000_000));
       }
     }
 
-    private void logIfDenied(RequestException problem) {
+    @Override
+    public void observe(Request request, CompletableFuture<? extends Result> result) {
+      expensive.observe(this::description, request, result);
+    }
+
+    @Override
+    public Consumer<Answer> observe(byte[] command, Consumer<Answer> done) {
+      return expensive.observe(this::description, command, done);
+    }
+
+    @Override
+    public void denied(RequestException problem) {
       if (problem.isDenial()) {
         denials.log("denied %s: %s".formatted(description(), problem.message()));
       }

@@ -95,7 +95,7 @@ public final class ElectionMethods {
         running.exceptionally(
             failure -> {
               RequestException problem = RequestException.of(failure);
-              caller.denials().accept(problem);
+              caller.log().denied(problem);
               String text =
                   GrpcProblems.encode(problem, ClientApi.ETCD).getStatus().getDescription();
               throw Status.UNKNOWN.withDescription(text).asRuntimeException();

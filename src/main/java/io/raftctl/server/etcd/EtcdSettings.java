@@ -43,15 +43,11 @@ public record EtcdSettings(
     boolean certificatesNameUsers,
     int learnersMax,
     ClientApiOptions api) {
-  /// The version of etcd that the node reports, and whose behaviour it has. Clients choose their
-  /// features by it.
-  public static final String VERSION = "3.6.5";
-
-  /// The same for the whole cluster and for its files.
+  /// The version of etcd for the whole cluster and for its files.
   public static final String CLUSTER_VERSION = "3.6.0";
 
   /// The settings of a node with one address for clients and nodes.
-  public static final EtcdSettings DEFAULT = ofNode(0);
+  public static final EtcdSettings DEFAULT = ofNode(0, false);
 
   /// The end of a URL whose port the system chooses.
   private static final Pattern ANY_PORT = Pattern.compile(":0/?$");
@@ -63,7 +59,7 @@ public record EtcdSettings(
   }
 
   /// The default settings, with a limit of the history.
-  public static EtcdSettings ofNode(long historyBytes) {
+  public static EtcdSettings ofNode(long historyBytes, boolean hasStrictAuth) {
     return new EtcdSettings(
         List.of(),
         List.of(),
@@ -78,7 +74,17 @@ public record EtcdSettings(
         Logins.Lifetime.DEFAULT,
         true,
         1,
-        ClientApiOptions.DEFAULT);
+        ClientApiOptions.ofNode(hasStrictAuth));
+  }
+
+  /// The version of etcd that the node reports, and whose rules of access it has. Clients choose
+  /// their features by it, and scanners their advisories.
+  public static String version(boolean hasStrictAuth) {
+    return hasStrictAuth ? "3.6.14" : "3.6.5";
+  }
+
+  public String version() {
+    return version(api.hasStrictAuth());
   }
 
   /// Whether `raftctl etcd` has started the node.

@@ -44,16 +44,19 @@ public final class MaintenanceMethods {
   private final StoreService store;
   private final AdminService admin;
   private final EtcdIds ids;
-  private final long quotaBytes;
+  private final EtcdSettings settings;
 
-  /// @param quotaBytes as in [EtcdSettings]
   public MaintenanceMethods(
-      ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long quotaBytes) {
+      ServedNode served,
+      StoreService store,
+      AdminService admin,
+      EtcdIds ids,
+      EtcdSettings settings) {
     this.served = served;
     this.store = store;
     this.admin = admin;
     this.ids = ids;
-    this.quotaBytes = quotaBytes;
+    this.settings = settings;
   }
 
   public List<RpcMethod<?, ?>> all() {
@@ -82,10 +85,11 @@ public final class MaintenanceMethods {
     StatusResponse.Builder reply =
         StatusResponse.newBuilder()
             .setHeader(ids.header(keys.revision()))
-            .setVersion(EtcdSettings.VERSION)
+            .setVersion(settings.version())
             .setStorageVersion(EtcdSettings.CLUSTER_VERSION)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
-            .setDbSizeQuota(store.shownBytesMax(quotaBytes, Runtime.getRuntime().maxMemory()))
+            .setDbSizeQuota(
+                store.shownBytesMax(settings.quotaBytes(), Runtime.getRuntime().maxMemory()))
             .setDbSize(bytesInUse + store.unusedBytes())
             .setDbSizeInUse(bytesInUse)
             .setRaftIndex(now.commitIndex())

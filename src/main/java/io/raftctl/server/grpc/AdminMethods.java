@@ -16,6 +16,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.ServedNode;
@@ -29,11 +30,13 @@ public final class AdminMethods {
 
   private final ServedNode served;
   private final MemberService members;
+  private final HealthService health;
 
-  public AdminMethods(ServedNode served, MemberService members) {
+  public AdminMethods(ServedNode served, MemberService members, HealthService health) {
     WireStatus.load();
     this.served = served;
     this.members = members;
+    this.health = health;
   }
 
   public List<RpcMethod<?, ?>> all() {
@@ -41,7 +44,10 @@ public final class AdminMethods {
         RpcMethod.unary(
             AdminGrpc.getStatusMethod(),
             READ,
-            (_, _) -> completedFuture(WireStatus.encode(served.report()))),
+            (_, request) ->
+                request.getWithMeasurements()
+                    ? Blocking.start(() -> WireStatus.encode(health.own()))
+                    : completedFuture(WireStatus.encode(served.report()))),
         RpcMethod.unary(
             AdminGrpc.getRepliesMethod(), READ, (_, request) -> completedFuture(replies(request))),
         RpcMethod.blocking(AdminGrpc.getChangeMembersMethod(), OPERATE, this::changeMembers),

@@ -8,6 +8,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.health.NodeHealth;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.BlockRequest;
 import io.raftctl.proto.v1.ChangeMembersRequest;
@@ -30,9 +31,11 @@ import io.raftctl.transport.grpc.NodeRefusal;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests of operators to other nodes over gRPC ([AdminMethods]). Dropped packets affect
@@ -61,17 +64,36 @@ public final class PeerAdmin implements Peers, AutoCloseable {
 
   @Override
   public CompletableFuture<StatusAnswer> status(NodeId node) {
+    return askStatus(node, false, (answer, _) -> answer);
+  }
+
+  public CompletableFuture<Optional<NodeHealth>> health(NodeId node) {
+    return askStatus(
+        node,
+        true,
+        (answer, reply) ->
+            Optional.ofNullable(answer.report())
+                .map(report -> new NodeHealth(report, WireStatus.measurements(reply))));
+  }
+
+  /// @param result gets an empty reply if there is none
+  private <T> CompletableFuture<T> askStatus(
+      NodeId node, boolean withMeasurements, BiFunction<StatusAnswer, StatusReply, T> result) {
+    StatusReply none = StatusReply.getDefaultInstance();
     Address address = served.addressOf(node);
     if (address == null) {
-      return CompletableFuture.completedFuture(new StatusAnswer(null, true));
+      return CompletableFuture.completedFuture(result.apply(new StatusAnswer(null, true), none));
     }
     Duration roundTrip = served.traffic().roundTrips().shortest().getOrDefault(node, Duration.ZERO);
     Duration atMost = statusMax(silent.contains(node), roundTrip);
-    StatusRequest request = StatusRequest.getDefaultInstance();
+    StatusRequest request =
+        StatusRequest.newBuilder().setWithMeasurements(withMeasurements).build();
     Metadata headers = CallHeaders.ofNode(served.node());
     return channels
         .call(address, AdminGrpc.getStatusMethod(), request, headers, atMost, true)
-        .handle((reply, failure) -> answer(node, reply, failure));
+        .handle(
+            (reply, failure) ->
+                result.apply(answer(node, reply, failure), reply == null ? none : reply));
   }
 
   /// The time limit for a node's status: enough for a request over a new connection, or over a kept

@@ -205,7 +205,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
       }
     } catch (RequestException problem) {
       memory.release();
-      caller.denials().accept(problem);
+      caller.log().denied(problem);
       add(failed(outcome, problem), bytes);
     }
   }

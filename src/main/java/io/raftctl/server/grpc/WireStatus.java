@@ -1,7 +1,12 @@
 package io.raftctl.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.Json;
+import io.raftctl.api.health.Measurements;
+import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.role.NodeRole;
@@ -58,6 +63,17 @@ final class WireStatus {
         .setMaxRequestBytes(details.commandBytesMax())
         .addAllConflicts(details.conflicts())
         .build();
+  }
+
+  static StatusReply encode(NodeHealth node) {
+    return encode(node.status()).toBuilder()
+        .setMeasurements(JsonWriter.string(node.measurements().json()))
+        .build();
+  }
+
+  static Measurements measurements(StatusReply reply) {
+    JsonObject json = Json.object(reply.getMeasurements());
+    return json == null ? Measurements.NONE : Measurements.of(json);
   }
 
   static NodeReport decode(StatusReply reply) {

@@ -4,8 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.server.connection.Connection;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
@@ -29,6 +33,7 @@ final class Http2Request implements ServerStream.Listener, RouteExchange.Wire {
   private final @Nullable Hold hold;
 
   private volatile boolean isOpen = true;
+  private boolean expectsContinue;
   private boolean isPaused;
   private int heldBackBytes;
 
@@ -55,6 +60,7 @@ final class Http2Request implements ServerStream.Listener, RouteExchange.Wire {
       exchange.refuse(HttpProblems.BUSY);
       return;
     }
+    expectsContinue = HttpUtil.is100ContinueExpected(head);
     exchange.begin(head, stream.hasBody());
     if (!stream.hasBody()) {
       exchange.take(Unpooled.EMPTY_BUFFER, true);
@@ -116,11 +122,15 @@ final class Http2Request implements ServerStream.Listener, RouteExchange.Wire {
     }
   }
 
-  /// Flow control takes the place of `100 Continue`.
   @Override
   public void sendContinue() {
     if (!stream.isRequestComplete()) {
       stream.widenWindow(WINDOW_BYTES);
+      if (expectsContinue) {
+        stream.writeHttpHead(
+            new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        stream.flushSoon();
+      }
     }
   }
 

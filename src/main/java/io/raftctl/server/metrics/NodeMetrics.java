@@ -1,6 +1,7 @@
 package io.raftctl.server.metrics;
 
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.raftctl.api.Build;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.values.ValueStore;
@@ -19,6 +20,7 @@ import io.raftctl.transport.MessageCounts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.ToLongFunction;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// The first request registers them and loads the library.
 public final class NodeMetrics {
   public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
-
-  /// The state of this process, which only Linux has as a file.
 
   private final ServedNode served;
 
@@ -98,7 +98,10 @@ public final class NodeMetrics {
         "Entries that a follower lacks; only the leader has it",
         "peer",
         sample ->
-            counters.lags().forEach((peer, lag) -> sample.call(lag.doubleValue(), peer.value())));
+            counters
+                .progress()
+                .followers()
+                .forEach((peer, it) -> sample.call((double) it.lag(), peer.value())));
     table.histogram(
         "raftctl_log_sync_duration_seconds", "Fsyncs of the write-ahead log", counters.syncs());
     table.gauge("raftctl_term", "The current term", () -> status().term());
@@ -198,6 +201,13 @@ public final class NodeMetrics {
         "The size of the files with large values, including values that are no longer needed",
         () -> ofValues(values -> values.files().bytes()));
     table.gauge(
+        "raftctl_disk_free_bytes",
+        "The free space on the disk of the data directory",
+        "",
+        sample ->
+            Optional.ofNullable(served.node().freeBytes())
+                .ifPresent(free -> sample.call(free.doubleValue())));
+    table.gauge(
         "raftctl_corrupt_values",
         "Values that are corrupt on this disk, and not repaired yet",
         () -> ofValues(values -> values.corrupt().count()));
@@ -294,6 +304,11 @@ public final class NodeMetrics {
   private void registerProcess(MetricTable table) {
     var runtime = ManagementFactory.getRuntimeMXBean();
     var memory = ManagementFactory.getMemoryMXBean();
+    table.gauge(
+        "raftctl_build_info",
+        "Always 1; the label has the release",
+        "version",
+        sample -> sample.call(1, Build.version()));
     table.gauge(
         "process_start_time_seconds",
         "When the process started, in seconds since 1970",

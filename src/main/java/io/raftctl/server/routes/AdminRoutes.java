@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.FaultLimits;
+import io.raftctl.api.NodeLog;
 import io.raftctl.node.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
@@ -43,13 +44,19 @@ public final class AdminRoutes {
   private final AdminService admin;
   private final MemberService members;
   private final TokenService tokens;
+  private final NodeLog log;
 
   public AdminRoutes(
-      ServedNode served, AdminService admin, MemberService members, TokenService tokens) {
+      ServedNode served,
+      AdminService admin,
+      MemberService members,
+      TokenService tokens,
+      NodeLog log) {
     this.served = served;
     this.admin = admin;
     this.members = members;
     this.tokens = tokens;
+    this.log = log;
   }
 
   public CompletableFuture<RouteResponse> transfer(RouteRequest request, Caller caller) {
@@ -74,7 +81,7 @@ public final class AdminRoutes {
     JsonRequest json =
         request.json("hash", "name", "roles", "prefix", "forMillis", "requestId", "timeoutMillis");
     Duration lifetime = json.millis("forMillis", 1, TOKEN_LIFETIME_MAX);
-    long end = lifetime == null ? 0 : System.currentTimeMillis() + lifetime.toMillis();
+    long end = lifetime == null ? 0 : served.clusterMillis() + lifetime.toMillis();
     AccessToken token;
     try {
       List<String> roles =
@@ -151,6 +158,16 @@ public final class AdminRoutes {
             request,
             caller,
             Limits.TIMEOUT_DEFAULT);
+  }
+
+  /// Changes the log level of this node until its next start.
+  public RouteResponse setLogLevel(RouteRequest request, Caller caller) {
+    String level = text(request.json("level"), "level");
+    if (!NodeLog.LEVELS.contains(level)) {
+      throw RequestException.invalid("'level' must be one of " + String.join(", ", NodeLog.LEVELS));
+    }
+    log.setLevel(level);
+    return ok(Map.of("level", level));
   }
 
   /// Delays the messages that this node sends.

@@ -156,7 +156,9 @@ public final class CommandRoutes {
   public CompletableFuture<RouteResponse> snapshot(RouteRequest request, Caller caller) {
     Long millis = request.number("timeoutMillis", 1, Limits.TIMEOUT_MAX.toMillis());
     return commands
-        .state(millis == null ? caller : caller.withTimeout(Duration.ofMillis(millis)))
+        .state(
+            millis == null ? caller : caller.withTimeout(Duration.ofMillis(millis)),
+            Boolean.TRUE.equals(request.flag("stale")))
         .thenApply(
             state ->
                 RouteResponse.inPieces(

@@ -14,6 +14,7 @@ import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -115,7 +116,10 @@ public final class ServedNode {
 
   /// A node without connections, such as a simulated one.
   public static ServedNode withoutPort(
-      String cluster, SortedMap<NodeId, Address> members, Node node) {
+      String cluster,
+      SortedMap<NodeId, Address> members,
+      Node node,
+      @Nullable KeyValueStore store) {
     NodeId id = node.status().id();
     FaultControl faults =
         new FaultControl(id, members.keySet(), false, new LinkFaults(id), null, null);
@@ -127,7 +131,7 @@ public final class ServedNode {
         faults,
         new MessageCounts(),
         null,
-        null,
+        store,
         () -> MemberAttributes.NONE,
         ClientCredentials.NONE,
         CommandSize.DEFAULT_BYTES_MAX,
@@ -137,6 +141,14 @@ public final class ServedNode {
   /// The address of a node, or null if it is unknown.
   public @Nullable Address addressOf(@Nullable NodeId member) {
     return member == null ? null : members.get(member);
+  }
+
+  /// The time since 1970 by which tokens and logins expire: the median of the nodes' clocks.
+  public long clusterMillis() {
+    return traffic
+        .clocks()
+        .medianMillis(
+            Instant.EPOCH.plusNanos(node.clock().wallNanos()), node.clock().steadyNanos());
   }
 
   /// The status of this node.

@@ -7,26 +7,19 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
-import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessToken;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /// Lists, creates and revokes access tokens, on the leader. A change ends when all nodes that can
 /// be reached use it, or when the time of the request is over.
 public final class TokenService {
-  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
-
-  /// An expired token stays listed for this time, so that its client learns the reason.
-  private static final Duration EXPIRED_KEPT = Duration.ofHours(1);
 
   private final ServedNode served;
   private final CommandService commands;
@@ -40,25 +33,6 @@ public final class TokenService {
 
   public ServedNode served() {
     return served;
-  }
-
-  /// Lets this node remove expired tokens whenever it leads.
-  public void start(Background background, LongSupplier clockMillis) {
-    background.every(
-        EXPIRY_INTERVAL,
-        () -> {
-          if (!served.node().access().all().isEmpty() && served.node().status().leads()) {
-            background.soon(() -> removeExpired(clockMillis.getAsLong()));
-          }
-        });
-  }
-
-  private void removeExpired(long nowMillis) {
-    served.node().access().all().stream()
-        .filter(token -> token.hasExpired(nowMillis - EXPIRED_KEPT.toMillis()))
-        .limit(100)
-        .map(token -> new AccessChange.RevokeToken(token.id()))
-        .forEach(removal -> commands.submit(Caller.NODE, removal, _ -> {}));
   }
 
   public TokenList list() {

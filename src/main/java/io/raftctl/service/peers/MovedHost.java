@@ -77,6 +77,9 @@ final class MovedHost {
         "no other node reaches node %s at %s, its address in --peers; ".formatted(self, reported);
     if (listening.isAnyHost()) {
       log.accept(missed + "correct that address, or name the right one with --listen");
+    } else if (reported.hasDnsName() && !listening.hasDnsName()) {
+      // The record may only be late, and the IP address may change at the next start.
+      log.accept(missed + "check that this name resolves to " + listening.host());
     } else {
       knownMembers.moveTo(listening);
       log.accept(missed + "it now reports its address to them: " + listening);

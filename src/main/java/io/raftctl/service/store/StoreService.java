@@ -11,6 +11,7 @@ import io.raftctl.node.values.ValueStore;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.RequestException;
@@ -123,6 +124,15 @@ public final class StoreService {
     return keys;
   }
 
+  /// The keys of this node, for a client that wants the sizes in a range.
+  public KeySpace keysToMeasure(Caller caller, KeyRange range) {
+    caller.requireRead(range);
+    if (!node.hasCaughtUpOnce()) {
+      throw RequestException.notCaughtUp();
+    }
+    return localKeys();
+  }
+
   /// Frees the disk space of this node that its keys and their history do not need.
   public CompletableFuture<Void> defragment(Caller caller) {
     caller.permissions().requireRootIfUser();
@@ -203,7 +213,10 @@ public final class StoreService {
     try {
       Request complete = withLeaseId(request);
       byte[] command = admission.admit(caller, complete);
-      return command == null ? read(caller, request, type) : write(caller, complete, command, type);
+      return observed(
+          caller,
+          request,
+          command == null ? read(caller, request, type) : write(caller, complete, command, type));
     } catch (RequestException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -216,8 +229,20 @@ public final class StoreService {
     if (keys == null) {
       return execute(caller, request, type);
     }
-    return CompletableFuture.runAsync(() -> admission.admit(caller, request), executorFor(request))
-        .thenCompose(_ -> selectWithMemory(caller, keys, request, type));
+    return observed(
+        caller,
+        request,
+        CompletableFuture.runAsync(() -> admission.admit(caller, request), executorFor(request))
+            .thenCompose(_ -> selectWithMemory(caller, keys, request, type)));
+  }
+
+  /// A forwarded request is logged by the node that knows its client.
+  private static <R extends Result> CompletableFuture<R> observed(
+      Caller caller, Request request, CompletableFuture<R> result) {
+    if (caller.api() != ClientApi.FORWARDED) {
+      caller.log().observe(request, result);
+    }
+    return result;
   }
 
   private <R extends Result> CompletableFuture<R> read(

@@ -54,7 +54,7 @@ public final class Survivor implements Closeable {
   private EntryId base = EntryId.NONE;
   private boolean hasCorruptValues;
 
-  /// The first entry that is omitted because its command is damaged on this disk, or 0.
+  /// The first entry that is omitted, or 0.
   private final long givenUp;
 
   private Survivor(Disk disk, long givenUp) throws IOException {
@@ -64,7 +64,11 @@ public final class Survivor implements Closeable {
     this.hardState = Inspection.hardStateOrLost(disk, identity);
     this.log = Inspection.open(disk, identity);
     try {
+      requireReachable();
       findSnapshot();
+      if (givenUp != 0 && !keepsLog()) {
+        throw new StorageException(disk + " has no valid log before entry " + givenUp, ADVICE);
+      }
       requireWhole();
     } catch (IOException | StorageException e) {
       log.close();
@@ -74,10 +78,10 @@ public final class Survivor implements Closeable {
 
   /// Reads a whole directory that no node uses.
   ///
-  /// @param givenUp the first entry with a damaged command, if it and all later ones are to be
-  ///   omitted; otherwise 0
-  /// @throws StorageException if `givenUp` differs from the index of that entry (0 if there is
-  ///   none). The new cluster must not silently lack entries that may have been acknowledged
+  /// @param givenUp the first entry to omit, with all later ones; 0 for none
+  /// @throws StorageException if an earlier command is damaged, or the directory no longer has the
+  ///   state before that entry. The new cluster must not silently lack entries that may have been
+  ///   acknowledged
   public static Survivor open(Disk disk, long givenUp) throws IOException {
     try {
       return new Survivor(disk, givenUp);
@@ -87,9 +91,30 @@ public final class Survivor implements Closeable {
     }
   }
 
-  /// Checks that `givenUp` is the first entry with a damaged command, or 0 if there is none. Damage
-  /// that the snapshot covers is ignored. So are damaged members, which the new cluster does not
-  /// have.
+  /// The state before an entry needs the log from its beginning, or from an earlier snapshot on.
+  private void requireReachable() throws IOException {
+    long start = log.terms().base().index();
+    long oldest =
+        start == 0
+            ? 0
+            : SnapshotNames.names(disk).stream()
+                .mapToLong(SnapshotNames::index)
+                .filter(index -> index >= start)
+                .min()
+                .orElse(start);
+    if (givenUp > log.terms().lastIndex()) {
+      throw new StorageException(
+          "the log of %s ends with entry %d".formatted(disk, log.terms().lastIndex()),
+          "'raftctl log dump' shows its entries");
+    }
+    if (givenUp != 0 && givenUp <= oldest) {
+      throw new StorageException(
+          "the oldest state of %s is that after entry %d".formatted(disk, oldest), ADVICE);
+    }
+  }
+
+  /// Checks that no command before `givenUp` is damaged. Damage that the snapshot covers is
+  /// ignored. So are damaged members, which the new cluster does not have.
   private void requireWhole() {
     List<EntryId> lost =
         log.damaged().stream()
@@ -98,13 +123,8 @@ public final class Survivor implements Closeable {
             .filter(id -> keepsLog() && id.index() > base.index())
             .toList();
     long first = lost.isEmpty() ? 0 : lost.getFirst().index();
-    if (givenUp == first) {
+    if (first == 0 || (givenUp != 0 && givenUp <= first)) {
       return;
-    }
-    if (first == 0) {
-      throw new StorageException(
-          "%s has lost no entry that a new cluster needs".formatted(disk),
-          "recover from it without --give-up");
     }
     String count = lost.size() == 1 ? "" : " (%d entries are damaged)".formatted(lost.size());
     throw new StorageException(
@@ -137,9 +157,13 @@ public final class Survivor implements Closeable {
     return givenUp == 0 ? terms.last() : new EntryId(terms.termAt(givenUp - 1), givenUp - 1);
   }
 
-  /// The first entry that is omitted because its command is damaged on this disk, or 0.
+  /// The first entry that is omitted, or 0.
   public long givenUp() {
     return givenUp;
+  }
+
+  public boolean isGivenUpEntryDamaged() {
+    return log.damaged().stream().anyMatch(entry -> entry.id().index() == givenUp);
   }
 
   /// Whether the node's term and vote are lost. The new cluster needs neither: all its nodes start
@@ -311,11 +335,14 @@ public final class Survivor implements Closeable {
     log.close();
   }
 
-  /// Finds the newest intact snapshot that reaches the log.
+  /// Finds the newest intact snapshot that reaches the log, and has no omitted entry.
   private void findSnapshot() throws IOException {
     String why = "it is missing";
     List<String> withCorruptValues = new ArrayList<>();
     for (String name : SnapshotNames.names(disk).reversed()) {
+      if (givenUp != 0 && SnapshotNames.index(name) >= givenUp) {
+        continue;
+      }
       try {
         EntryId last =
             SnapshotStore.inspect(disk, identity.cluster(), name, SnapshotReader::verify)

@@ -12,6 +12,7 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Lease;
 import io.raftctl.store.request.Request;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -157,6 +158,33 @@ public final class KeySpaceFormat {
     var policy = KeySpace.Policy.DEFAULT;
     return KeySpace.of(
         0, KeySpace.NOT_COMPACTED, pairs, TreePMap.empty(), KeyHistory.startingAt(0), policy);
+  }
+
+  /// Reads only the revision and the number of keys. Null if the state is not that of a store.
+  public static KeyCensus.@Nullable Count count(InputStream written) throws IOException {
+    DataInputStream in = new DataInputStream(new BufferedInputStream(written));
+    int version = in.read();
+    if (version < VERSION || version > WITH_SETTINGS) {
+      return version == WITHOUT_REVISIONS ? new KeyCensus.Count(0, in.readLong()) : null;
+    }
+    in.skipNBytes(
+        (version == WITH_SETTINGS ? Long.BYTES + 1 : 0) + Long.BYTES); // Up to the leases.
+    in.skipNBytes(in.readLong() * 3 * Long.BYTES);
+    KeyCensus census = new KeyCensus();
+    for (long left = in.readLong(); left > 0; left--) {
+      census.add(FieldFormat.pair(in));
+    }
+    in.skipNBytes(1); // Whether the history is long.
+    long revision = 0;
+    for (long start = in.readLong(); start != END; start = in.readLong()) {
+      revision = start;
+      for (int left = in.readInt(); left > 0; left--) {
+        int flags = in.readUnsignedByte();
+        revision += (flags & FIRST) == 0 ? 0 : 1;
+        census.add(pair(flags, revision, FieldFormat.bytes(in), null, in));
+      }
+    }
+    return census.finish(revision);
   }
 
   private static KeySpace readHistory(DataInputStream in, int version) throws IOException {

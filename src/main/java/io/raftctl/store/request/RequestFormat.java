@@ -206,6 +206,10 @@ public final class RequestFormat {
         : Bytes.wrap(Arrays.copyOfRange(command, PUT_KEY_AT, PUT_KEY_AT + length));
   }
 
+  public static boolean isCompaction(byte[] command) {
+    return kind(command) == COMPACT;
+  }
+
   private static byte kind(byte[] command) {
     return command.length > 2 ? command[2] : 0;
   }

@@ -2,6 +2,7 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.raftctl.api.Address;
+import io.raftctl.api.health.LinkFailure;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
@@ -284,6 +285,7 @@ public final class GrpcTransport implements Transport, PeerConnections, AutoClos
     if (NodeRefusal.is(refusal)) {
       RefusalKind kind =
           NodeRefusal.kind(refusal).orOfEarlierRelease(reason, sender.greeting.get().id());
+      traffic.linkFailed(peer, new LinkFailure(LinkFailure.Cause.IDENTITY, reason));
       observer.contacted(peer, new Response(address, greeting, new PeerRefusal(kind, reason)));
       return;
     }
@@ -291,6 +293,8 @@ public final class GrpcTransport implements Transport, PeerConnections, AutoClos
         TlsRefusal.is(refusal)
             ? TlsRefusal.describe(refusal, sender.identity)
             : "does not answer as a node does: " + reason;
+    var cause = TlsRefusal.is(refusal) ? LinkFailure.Cause.TLS : LinkFailure.Cause.OTHER_SERVER;
+    traffic.linkFailed(peer, new LinkFailure(cause, "it " + behaviour));
     limitedLog.log("node %s at %s %s".formatted(peer, address, behaviour));
     observer.contacted(peer, null);
   }

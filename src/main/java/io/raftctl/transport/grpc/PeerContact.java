@@ -3,6 +3,7 @@ package io.raftctl.transport.grpc;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import io.raftctl.api.Address;
+import io.raftctl.api.health.LinkFailure;
 import io.raftctl.raft.NodeId;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -37,12 +38,15 @@ final class PeerContact {
   }
 
   /// Why a call has failed, as one of a few fixed texts.
-  static String reason(Throwable error) {
+  static LinkFailure reason(Throwable error) {
     return switch (Status.fromThrowable(error).getCause()) {
-      case ConnectTimeoutException _ -> "it does not take connections";
-      case ConnectException _ -> "it refuses connections";
-      case NoRouteToHostException _ -> "there is no route to its host";
-      case null, default -> "the connection fails";
+      case ConnectTimeoutException _ ->
+          new LinkFailure(LinkFailure.Cause.TIMEOUT, "it does not take connections");
+      case ConnectException _ ->
+          new LinkFailure(LinkFailure.Cause.REFUSED, "it refuses connections");
+      case NoRouteToHostException _ ->
+          new LinkFailure(LinkFailure.Cause.TIMEOUT, "there is no route to its host");
+      case null, default -> new LinkFailure(LinkFailure.Cause.BROKEN, "the connection fails");
     };
   }
 

@@ -10,6 +10,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.Channel;
 import io.raftctl.api.Address;
+import io.raftctl.api.health.LinkFailure;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
@@ -175,7 +176,8 @@ final class PeerLane {
       InetSocketAddress resolved = Channels.resolve(next);
       transport.io.execute(() -> open(resolved, next));
     } catch (IOException unknownHost) {
-      transport.io.execute(() -> lose(next, "its name does not resolve"));
+      transport.io.execute(
+          () -> lose(next, new LinkFailure(LinkFailure.Cause.DNS, "its name does not resolve")));
     }
   }
 
@@ -200,10 +202,11 @@ final class PeerLane {
   }
 
   /// Fails because the peer cannot be reached at this address.
-  private void lose(Address tried, String reason) {
+  private void lose(Address tried, LinkFailure failure) {
     transport.traffic.of(peer).failures().increment();
-    contact.failed(tried, reason, System.nanoTime());
+    contact.failed(tried, failure.detail(), System.nanoTime());
     if (times && state != State.CLOSED) {
+      transport.traffic.linkFailed(peer, failure);
       transport.observer.contacted(peer, null);
     }
     fail(backoffMillis);
@@ -268,13 +271,14 @@ final class PeerLane {
     renew();
     boolean silent = stream != null && stream.silentNanos(nowNanos) > silenceNanosMax;
     if (silent) {
-      lose(reached, "it does not answer");
+      lose(reached, LinkFailure.NO_ANSWER);
     }
     return silent;
   }
 
   void close() {
     state = State.CLOSED;
+    transport.traffic.clocks().forget(peer);
     abandon();
     outbox.clear();
   }
@@ -451,7 +455,7 @@ final class PeerLane {
         try {
           peerGreeting = GreetingCodec.decode(arrived.getReceiver());
         } catch (IllegalArgumentException malformed) {
-          lose(reached, "its answer is invalid");
+          lose(reached, new LinkFailure(LinkFailure.Cause.OTHER_SERVER, "its answer is invalid"));
           return;
         }
         if (times && answered > 0) {
@@ -463,6 +467,10 @@ final class PeerLane {
               peer, new PeerConnections.Response(reached, peerGreeting, null));
           Duration time = Duration.ofNanos(System.nanoTime() - askedNanos);
           transport.traffic.roundTrips().add(peer, time);
+          transport.traffic.linkWorks(peer);
+          if (arrived.getClockMillis() != 0) {
+            transport.traffic.clocks().add(peer, arrived.getClockMillis(), time, System.nanoTime());
+          }
           transport.traffic.of(peer).roundTrips().add(time.toNanos());
         }
         contact.answered(reached);
@@ -492,7 +500,7 @@ final class PeerLane {
     @Override
     public void onCompleted() {
       if (stream == this) {
-        lose(reached, "it ends the connection");
+        lose(reached, new LinkFailure(LinkFailure.Cause.BROKEN, "it ends the connection"));
       }
     }
   }

@@ -167,7 +167,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private void answer(long ask) {
       if (!ended) {
-        answers.onNext(Arrived.newBuilder().setAsk(ask).build());
+        answers.onNext(
+            Arrived.newBuilder().setAsk(ask).setClockMillis(System.currentTimeMillis()).build());
       }
     }
 

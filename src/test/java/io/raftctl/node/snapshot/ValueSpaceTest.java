@@ -13,9 +13,12 @@ import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node frees the space of old values by itself. It has 100 keys with 13 KB, in files of 1 KB.
 class ValueSpaceTest {
@@ -80,6 +83,37 @@ class ValueSpaceTest {
       node.pass();
     }
     assertThat(node.valueBytes()).isLessThan(2L * KEYS * VALUE_BYTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bulkDeletionKeepsItsValuesForAnHourOrUntilACompaction(boolean compacts) {
+    for (int key = 0; key < 70_000; key++) {
+      node.apply(Request.Put.of(Bytes.of("small" + key), Bytes.of("1")));
+    }
+    node.apply(new Request.DeleteRange(KeyRange.ALL, false));
+    while (node.applier.more()) {
+      node.applier.apply(List.of());
+    }
+    assertThat(node.space().largeBytes()).as("in the history").isZero();
+    node.applied(VALUE_BYTES);
+    passMinutes(59);
+    assertThat(node.valueBytes()).isGreaterThanOrEqualTo((long) KEYS * VALUE_BYTES);
+
+    if (compacts) {
+      node.compact();
+      node.pass();
+      node.pass();
+    } else {
+      passMinutes(2);
+    }
+    assertThat(node.valueBytes()).isLessThan((long) KEYS * VALUE_BYTES / 2);
+  }
+
+  private void passMinutes(int minutes) {
+    for (int upkeep = 0; upkeep < 80 * minutes; upkeep++) {
+      node.pass();
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -17,6 +18,7 @@ import io.raftctl.server.NodeServices;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.TestAccess;
 import io.raftctl.service.admin.FaultControl;
+import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.store.KeyValueStore;
@@ -29,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -83,7 +86,16 @@ public final class OneNode implements AutoCloseable {
             List::of);
     peers = new PeerAdmin(served, io);
     services =
-        new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});
+        new NodeServices(
+            served,
+            EtcdSettings.DEFAULT,
+            "http",
+            peers,
+            new HealthService(
+                served, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, List::of),
+            (_, _) -> {},
+            io,
+            _ -> {});
     grpc = services.grpc(TestAccess.of(node, false), null);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -59,6 +59,8 @@ class ScriptedPageBrowserTest {
   /// Whether the token of the reader was revoked.
   private volatile boolean isRevoked;
 
+  private volatile Map<String, Object> health = Map.of();
+
   /// The number of open streams.
   private final AtomicInteger readers = new AtomicInteger();
 
@@ -79,6 +81,7 @@ class ScriptedPageBrowserTest {
                         : page(200, ClusterPage.live("test", false, false, TIMEOUT));
                 case "GET /v1/events" ->
                     RouteResponse.streamed(200, "text/event-stream", this::writeEvents);
+                case "GET /v1/health" -> RouteResponse.ok(health);
                 case "GET /v1/keys" ->
                     RouteResponse.ok(Map.of("appliedIndex", 0, "count", 0, "keys", List.of()));
                 default -> answer(request);
@@ -287,6 +290,26 @@ class ScriptedPageBrowserTest {
       RequestId id = RequestId.parse(write.getString("requestId"));
       assertThat(write.getLong("since")).isEqualTo(7);
       browser.awaitText("#answer", "'raftctl outcome " + id + " --since 7' tells");
+    }
+  }
+
+  @Test
+  void findingsOverruleTheEventsWhileTheyLast() {
+    health =
+        Map.of(
+            "writesWork",
+            false,
+            "summary",
+            "Writes do not work.",
+            "findings",
+            List.of(Map.of("evidence", "<b>An alarm.", "remedy", "Disarm it.")));
+    try (Browser browser = Browser.start()) {
+      browser.open("http://127.0.0.1:" + port.port() + "/");
+      browser.awaitText("#sentence", "Writes do not work");
+      browser.awaitText("#findings", "<b>An alarm.");
+      browser.awaitText("#findings", "Disarm it.");
+      health = Map.of();
+      browser.awaitText("#sentence", "writes work");
     }
   }
 }

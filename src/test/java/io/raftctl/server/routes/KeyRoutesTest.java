@@ -77,6 +77,7 @@ class KeyRoutesTest {
     assertThat(tag(read)).isEqualTo(tag(written));
     HttpResponse<String> known = send(request("/kv/a/b%20c").header("If-None-Match", tag(read)));
     assertThat(known.statusCode()).isEqualTo(304);
+    assertThat(known.headers().firstValue("content-length")).isEmpty();
     assertThat(known.body()).isEmpty();
     HttpResponse<String> deleted = send(request("/kv/a/b%20c").DELETE());
     assertThat(deleted.body()).contains("\"deleted\":1");

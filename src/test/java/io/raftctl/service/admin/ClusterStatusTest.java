@@ -136,7 +136,7 @@ class ClusterStatusTest {
   private static ClusterStatus viewOfStartingNode(Function<NodeId, StatusAnswer> peers) {
     NodeId self = new NodeId("1");
     ServedNode served =
-        ServedNode.withoutPort("test", new TreeMap<>(MEMBERS), TestNodes.starting(self));
+        ServedNode.withoutPort("test", new TreeMap<>(MEMBERS), TestNodes.starting(self), null);
     Peers others =
         new Peers() {
           @Override

@@ -98,6 +98,31 @@ class MovedHostTest {
     }
   }
 
+  @Test
+  void nameThatDoesNotResolveYetIsKept() throws Exception {
+    for (String id : IDS) {
+      peers.put(
+          new NodeId(id),
+          new Address(id.equals("3") ? "late.invalid" : "127.0.0.1", FreePorts.choose()));
+    }
+    Address named = peers.get(new NodeId("3"));
+    Queue<String> log = new ConcurrentLinkedQueue<>();
+    try (NodeServer first = start("1");
+        NodeServer _ = start("2");
+        NodeServer third = start("3", new Address("127.0.0.1", named.port()), log::add)) {
+      Await.until(
+          "node 3 has noticed",
+          () -> log.stream().anyMatch(line -> line.startsWith("no other node reaches")));
+      assertThat(third.address()).isEqualTo(named);
+      Await.until(
+          "the cause is known",
+          () ->
+              Requests.get(first.address(), "/v1/health")
+                  .body()
+                  .contains("'getent hosts late.invalid'"));
+    }
+  }
+
   /// While node 3 is down, an operator changes its address back. The log of node 3 still has the
   /// new address, but the leader connects to the old one.
   @Test

@@ -48,7 +48,7 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
           "-XX:+UseG1GC",
           "-XX:-UsePerfData",
           "-XX:+ExitOnOutOfMemoryError",
-          "-Xlog:disable",
+          "-Xlog:all=off:stdout",
           "-Xlog:all=error:stderr");
 
   public JavaNodeProgram {

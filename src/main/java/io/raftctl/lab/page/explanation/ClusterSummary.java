@@ -1,5 +1,6 @@
 package io.raftctl.lab.page.explanation;
 
+import io.raftctl.api.health.WriteQuorum;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.api.status.Observation;
 import io.raftctl.node.events.NodeState;
@@ -142,26 +143,16 @@ record ClusterSummary(
   }
 
   /// How many of the connected voters may fail, whichever they are, while the others can still
-  /// commit; negative if no majority is connected. If several links are cut, the true number can be
-  /// higher, but never lower. The script of the page counts in the same way (`spareVoters` in
-  /// `basics.js`).
+  /// commit. The script of the page counts in the same way (`spareVoters` in `basics.js`).
   int spare() {
-    int spare = confirming() - need();
-    while (spare > 0 && successors(spare) < spare) {
-      spare--;
-    }
-    return spare;
-  }
-
-  /// The number of connected voters that could each lead without the present leader and any
-  /// `failures - 1` other voters. If there are at least `failures` of them, one is left after the
-  /// leader and `failures - 1` others have failed.
-  private long successors(int failures) {
-    return reach.stream()
-        .filter(id -> !id.equals(leader))
-        .map(id -> around(id, voters, all).stream().filter(other -> !other.equals(leader)).count())
-        .filter(held -> held - (failures - 1) >= need())
-        .count();
+    List<Long> successors =
+        reach.stream()
+            .filter(id -> !id.equals(leader))
+            .map(
+                id ->
+                    around(id, voters, all).stream().filter(other -> !other.equals(leader)).count())
+            .toList();
+    return WriteQuorum.failureTolerance(confirming(), need(), successors);
   }
 
   /// The commit index of a node. For the leader it is the highest one so far, because its log has

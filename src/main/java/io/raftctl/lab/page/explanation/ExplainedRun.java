@@ -2,6 +2,7 @@ package io.raftctl.lab.page.explanation;
 
 import static io.raftctl.lab.page.explanation.Texts.say;
 
+import io.raftctl.api.health.WriteQuorum;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.EntryId;
@@ -151,6 +152,19 @@ public final class ExplainedRun implements Consumer<Event> {
   /// Which nodes are connected, whether writes work, and why.
   public Explanation cluster() {
     return AboutCluster.of(summary());
+  }
+
+  /// Whether the events lead to the same conclusion. They show connections, and not progress.
+  public boolean agreesWith(WriteQuorum measured) {
+    ClusterSummary cluster = summary();
+    boolean works =
+        cluster.leader() != null
+            && cluster.reach().size() >= cluster.need()
+            && !cluster.refusesWrites();
+    return !cluster.voters().isEmpty()
+        && cluster.silent().isEmpty()
+        && works == measured.writesWork()
+        && (!works || cluster.spare() == measured.failureTolerance());
   }
 
   /// @param node one of [#nodes()]

@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.invariants;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.InlineApplier;
 import io.raftctl.node.PendingRequests;
 import io.raftctl.node.snapshot.AppliedState;
@@ -16,6 +17,7 @@ import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.RestoreOptions;
+import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.offline.Survivor;
 import io.raftctl.storage.snapshot.Restore;
@@ -29,6 +31,8 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the recovery of a cluster from one node's disk: the new cluster must have all data of
 /// that node, and the same store after the last entry.
@@ -66,13 +70,56 @@ public final class RecoveredCluster {
         survivor.entries(entry -> checkEntry(log, entry));
       }
       Violation.unless(
-          Arrays.equals(store(disk, base), store(empty, base)),
+          Arrays.equals(store(disk, base, Long.MAX_VALUE), store(empty, base, Long.MAX_VALUE)),
           "recovery: the new cluster has another store than %s",
           disk);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     checkSnapshot(empty, base);
+    if (base.index() > 1) {
+      checkPointInTime(disk, base.index());
+    }
+  }
+
+  /// Stops before the last entry of the newest snapshot, so that an older state has to be used.
+  private void checkPointInTime(Disk disk, long before) {
+    Disk empty = new SimulatedDisk("earlier", new SplittableRandom(before));
+    try (Survivor survivor = openIfReachable(disk, before)) {
+      if (survivor == null) {
+        return;
+      }
+      EntryId base = survivor.base();
+      Violation.unless(
+          base.index() < before && survivor.last().index() == before - 1,
+          "recovery: the state before entry %d has the snapshot at %s and the log up to %s",
+          before,
+          base,
+          survivor.last());
+      survivor.recoverInto(
+          new Restore(empty, CLUSTER, NODE, INCARNATION, RestoreOptions.NONE), options);
+      Violation.unless(
+          Arrays.equals(store(disk, base, before), store(empty, base, Long.MAX_VALUE)),
+          "recovery: the new cluster has another store than %s had before entry %d",
+          disk,
+          before);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Null if the older state is gone or corrupt.
+  private static @Nullable Survivor openIfReachable(Disk disk, long before) throws IOException {
+    try {
+      Survivor survivor = Survivor.open(disk, before);
+      if (!survivor.hasCorruptValues()) {
+        return survivor;
+      }
+      survivor.close();
+      return null;
+    } catch (StorageException refusal) {
+      return null;
+    }
   }
 
   /// Reads a whole snapshot, which verifies it.
@@ -102,8 +149,9 @@ public final class RecoveredCluster {
         read);
   }
 
-  /// The store after the snapshot up to `base` and all later entries, committed or not.
-  private static byte[] store(Disk disk, EntryId base) throws IOException {
+  /// The store after the snapshot up to `base` and the later entries before `end`, committed or
+  /// not.
+  private static byte[] store(Disk disk, EntryId base, long end) throws IOException {
     SessionMachine machine =
         new SessionMachine(new KeyValueStore(), new SessionTable(SessionLimits.DEFAULT));
     InlineApplier applier =
@@ -119,7 +167,7 @@ public final class RecoveredCluster {
     try (Inspection log = Inspection.open(disk, identity)) {
       Inspection.Walk walk = log.walk(base.index() + 1);
       for (Inspection.Found found = walk.next(); found != null; found = walk.next()) {
-        if (!found.replaced() && log.terms().contains(base)) {
+        if (!found.replaced() && found.id().index() < end && log.terms().contains(base)) {
           apply(found, applier);
         }
       }

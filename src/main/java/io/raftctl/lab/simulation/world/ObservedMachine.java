@@ -187,6 +187,11 @@ final class ObservedMachine implements StoreMachine {
   }
 
   @Override
+  public long lastBulkDeletion() {
+    return machine.lastBulkDeletion();
+  }
+
+  @Override
   public void beginRestored(long revision) {
     machine.beginRestored(revision);
   }

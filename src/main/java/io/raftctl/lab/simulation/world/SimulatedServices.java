@@ -97,10 +97,15 @@ public final class SimulatedServices implements Background {
     SortedMap<NodeId, Address> members = peering.known().members();
     Admission admission =
         new Admission(
-            served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.DEFAULT_BYTES_MAX);
+            served,
+            members,
+            keys,
+            RequestRules.OPERATIONS_MAX,
+            CommandSize.DEFAULT_BYTES_MAX,
+            false);
     LeaderForwarder leader = new LeaderForwarder(served, members, this);
     link = new SimulatedLeaderLink(node.world(), node, run);
-    Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0);
+    Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0, false);
     access =
         new AccessControl(
             identities,
@@ -108,7 +113,8 @@ public final class SimulatedServices implements Background {
     budgetUse = new BudgetUse(node.id(), budget);
     commands = new CommandService(served, admission, null, node.world()::nextSession);
     store = keys == null ? null : new StoreService(keys, commands, leader, link, this);
-    AdminService admin = new AdminService(ServedNode.withoutPort("", members, served), link, this);
+    AdminService admin =
+        new AdminService(ServedNode.withoutPort("", members, served, keys), link, this);
     users =
         new UserService(
             commands, admin, leader, identities.logins(), Passwords.COST_DEFAULT, _ -> {});

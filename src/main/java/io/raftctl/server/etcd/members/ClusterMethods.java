@@ -18,6 +18,7 @@ import io.raftctl.proto.etcd.MemberRemoveResponse;
 import io.raftctl.proto.etcd.MemberUpdateResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.security.ClientRole;
 import io.raftctl.server.etcd.EtcdIds;
 import io.raftctl.server.etcd.EtcdLink;
 import io.raftctl.server.grpc.RpcMethod;
@@ -72,10 +73,12 @@ public final class ClusterMethods {
     this.learnersMax = learnersMax;
   }
 
-  public List<RpcMethod<?, ?>> all() {
+  /// @param listNeedsUser breaks `--cluster` of an etcdctl before 3.6.10, which asks without its
+  ///   user
+  public List<RpcMethod<?, ?>> all(boolean listNeedsUser) {
     return List.of(
-        // `etcdctl --cluster` asks for the members without its user.
-        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), null, this::list),
+        RpcMethod.blocking(
+            ClusterGrpc.getMemberListMethod(), listNeedsUser ? ClientRole.READ : null, this::list),
         change(
             ClusterGrpc.getMemberAddMethod(),
             (add, now) ->

@@ -309,7 +309,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
       if (problem.refusal() == null) {
         throw problem;
       }
-      caller.denials().accept(problem);
+      caller.log().denied(problem);
       wasLoginRefused = problem.refusal() == EtcdError.INVALID_LOGIN;
       refuse(problem.problem());
       return;

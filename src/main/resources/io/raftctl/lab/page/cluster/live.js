@@ -135,3 +135,34 @@ function unheard({all}) {
     ? [['Connecting to the nodes …'], 'If this takes long: “raftctl status” shows which nodes answer.']
     : [['Nothing happened in this recording.'], '“raftctl scenario ls” lists scenarios in which something does.'];
 }
+
+/** The last answer of `/v1/health`, and the time before which it is not asked again. */
+const health = {answer: null, dueAt: 0};
+
+async function fetchHealth() {
+  if (performance.now() < health.dueAt) return;
+  health.dueAt = Infinity;
+  health.answer = await fetch('/v1/health', {signal: AbortSignal.timeout(6000)})
+    .then(reply => (reply.ok ? reply.json() : null))
+    .catch(() => null);
+  health.dueAt = performance.now() + 1000;
+  const list = byId('findings'),
+    findings = health.answer?.findings ?? [];
+  if (list.dataset.drawn !== JSON.stringify(findings)) {
+    list.dataset.drawn = JSON.stringify(findings);
+    list.replaceChildren();
+    for (const {evidence, remedy} of findings) put(put(list, 'li', evidence), 'small', remedy);
+  }
+  player.dirty = true;
+}
+
+/** Shows the findings of the present. Returns a headline if the nodes measure a worse state than their events show. */
+function drawHealth(cluster) {
+  const isPresent = source.live && player.follows && !source.isLost;
+  if (isPresent) fetchHealth();
+  const {findings = [], writesWork, failureTolerance, summary} = (isPresent && health.answer) || {};
+  byId('findings').hidden = !findings.length;
+  const seemsToWork = cluster.leader && !refusesWrites(cluster),
+    isWorse = findings.length && seemsToWork && (!writesWork || failureTolerance < spareVoters(cluster));
+  return isWorse ? [[summary], findings[0].evidence] : null;
+}

@@ -34,7 +34,8 @@ function startRate() {
 function draw(passed) {
   const world = joinedOnly(run.worldAt(player.time)),
     cluster = summaryOf(world),
-    [[who, works = '', rest = ''], help] = unheard(cluster) ?? [sentence(cluster), aside(cluster)],
+    measured = drawHealth(cluster),
+    [[who, works = '', rest = ''], help] = unheard(cluster) ?? measured ?? [sentence(cluster), aside(cluster)],
     title = byId('sentence');
   if (title.textContent !== `${who} ${works}${rest}`) {
     title.replaceChildren(who + ' ');

@@ -1,0 +1,133 @@
+package io.raftctl.api.health;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
+import io.raftctl.api.health.HealthFinding.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The reports of a cluster's nodes, and the conclusions from them. Its JSON is the answer to `GET
+/// /v1/health`.
+///
+/// @param members the addresses of all members, by id
+/// @param nodes those that have answered
+public record ClusterHealth(SortedMap<String, String> members, List<NodeHealth> nodes) {
+  public ClusterHealth {
+    nodes = nodes.stream().sorted(Comparator.comparing(NodeHealth::id)).toList();
+  }
+
+  public Optional<NodeHealth> node(String id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+  }
+
+  /// Adds the members that only another node has reached, unless they belong to another cluster.
+  public ClusterHealth completedBy(ClusterHealth other) {
+    Stream<NodeHealth> added =
+        other.nodes.stream()
+            .filter(it -> members.containsKey(it.id()) && node(it.id()).isEmpty())
+            .filter(it -> nodes.stream().allMatch(known -> accepts(known, it)));
+    return new ClusterHealth(members, Stream.concat(nodes.stream(), added).toList());
+  }
+
+  private static boolean accepts(NodeHealth known, NodeHealth other) {
+    LinkFailure failure = known.failureTo(other.id());
+    return known.status().details().cluster().equals(other.status().details().cluster())
+        && (failure == null || failure.cause() != LinkFailure.Cause.IDENTITY);
+  }
+
+  /// Whether a link between two nodes is cut on request.
+  boolean isCut(String one, String other) {
+    return node(one).stream().anyMatch(it -> !it.status().isLinkedTo(other))
+        || node(other).stream().anyMatch(it -> !it.status().isLinkedTo(one));
+  }
+
+  boolean areLinked(String one, String other) {
+    return one.equals(other)
+        || (!isCut(one, other)
+            && node(one).stream().allMatch(it -> it.failureTo(other) == null)
+            && node(other).stream().allMatch(it -> it.failureTo(one) == null));
+  }
+
+  public WriteQuorum quorum() {
+    return new WriteQuorum(this);
+  }
+
+  /// All problems, the likely causes first.
+  public List<HealthFinding> findings() {
+    List<HealthFinding> all = new ArrayList<>(LinkFindings.of(this));
+    for (NodeHealth node : nodes) {
+      for (HealthFinding finding : NodeFindings.of(node)) {
+        boolean isRepeated =
+            finding.node() == null && all.stream().anyMatch(it -> it.kind() == finding.kind());
+        if (!isRepeated && !hasKnownCause(finding)) {
+          all.add(finding);
+        }
+      }
+    }
+    if (nodes.stream().map(node -> node.measurements().version()).distinct().count() > 1) {
+      all.add(mixedVersions());
+    }
+    all.sort(Comparator.comparing(HealthFinding::kind));
+    return all;
+  }
+
+  /// A leader suspects the link to a stalled follower, which may know better.
+  private boolean hasKnownCause(HealthFinding finding) {
+    String follower = finding.node();
+    return finding.kind() == Kind.STALLED_FOLLOWER
+        && follower != null
+        && node(follower).stream()
+            .anyMatch(
+                it ->
+                    !WriteQuorum.canStore(it) || it.measurements().progress().slowSyncMillis() > 0);
+  }
+
+  private HealthFinding mixedVersions() {
+    String versions =
+        nodes.stream()
+            .map(
+                node ->
+                    "node %s runs %s"
+                        .formatted(
+                            node.id(),
+                            node.isMeasured()
+                                ? node.measurements().version()
+                                : "an earlier release"))
+            .collect(Collectors.joining(", "));
+    return new HealthFinding(
+        Kind.MIXED_VERSIONS,
+        null,
+        "The releases differ: " + versions + ".",
+        "Upgrade and restart the older nodes, one at a time (docs/operate/upgrades.md).");
+  }
+
+  public JsonObject json() {
+    WriteQuorum quorum = quorum();
+    return JsonData.of("summary", quorum.summary())
+        .and("writesWork", quorum.writesWork())
+        .and("failureTolerance", quorum.failureTolerance())
+        .and("leader", quorum.leader())
+        .and("findings", new JsonArray(findings().stream().map(HealthFinding::json).toList()))
+        .and("members", new JsonObject(members))
+        .and("nodes", new JsonArray(nodes.stream().map(NodeHealth::json).toList()));
+  }
+
+  /// Null if the JSON is not such an object.
+  public static @Nullable ClusterHealth of(JsonObject json) {
+    if (!json.has("findings")) {
+      return null;
+    }
+    SortedMap<String, String> members = new TreeMap<>();
+    json.getObject("members", new JsonObject())
+        .forEach((id, address) -> members.put(id, String.valueOf(address)));
+    return new ClusterHealth(members, Measurements.list(json, "nodes", NodeHealth::of));
+  }
+}

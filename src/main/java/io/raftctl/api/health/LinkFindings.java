@@ -1,0 +1,155 @@
+package io.raftctl.api.health;
+
+import io.raftctl.api.health.HealthFinding.Kind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The problems between nodes. A broken link is reported once, for the end that fewer nodes reach.
+final class LinkFindings {
+  private static final String IDENTITY_REMEDY =
+      "Keep all data directories. Start that node with its own --data-dir, --cluster and address."
+          + " If its disk is lost, start it with --rejoin (docs/operate/identity.md).";
+
+  private final ClusterHealth cluster;
+  private final List<HealthFinding> found = new ArrayList<>();
+
+  private LinkFindings(ClusterHealth cluster) {
+    this.cluster = cluster;
+  }
+
+  static List<HealthFinding> of(ClusterHealth cluster) {
+    LinkFindings checks = new LinkFindings(cluster);
+    cluster.nodes().forEach(checks::checkCuts);
+    checks.checkLinks();
+    checks.checkConflicts();
+    return checks.found;
+  }
+
+  private void checkCuts(NodeHealth node) {
+    if (node.status().blocked()) {
+      found.add(
+          new HealthFinding(
+              Kind.BLOCKED,
+              node.id(),
+              "Node %s is blocked on request.".formatted(node.id()),
+              "Run 'raftctl unblock %s'.".formatted(node.id())));
+    } else if (!node.status().blockedLinks().isEmpty()) {
+      found.add(
+          new HealthFinding(
+              Kind.BLOCKED,
+              node.id(),
+              "Node %s has cut these links on request: %s."
+                  .formatted(node.id(), String.join(", ", node.status().blockedLinks())),
+              "Run 'raftctl unblock %s'.".formatted(node.id())));
+    }
+  }
+
+  /// A refused node may have ended, so that no link shows the reason any more.
+  private void checkConflicts() {
+    if (found.stream().noneMatch(it -> it.kind() == Kind.WRONG_IDENTITY)) {
+      cluster.nodes().stream()
+          .flatMap(
+              node ->
+                  node.status().details().conflicts().stream()
+                      .map(conflict -> "Node %s reports: %s.".formatted(node.id(), conflict)))
+          .findFirst()
+          .ifPresent(
+              evidence ->
+                  found.add(
+                      new HealthFinding(Kind.WRONG_IDENTITY, null, evidence, IDENTITY_REMEDY)));
+    }
+  }
+
+  private void checkLinks() {
+    List<String> targets = new ArrayList<>(cluster.members().keySet());
+    targets.sort(Comparator.comparingInt(id -> -failuresTo(id).size()));
+    Set<String> reported = new TreeSet<>();
+    for (String target : targets) {
+      SortedMap<String, LinkFailure> failures = failuresTo(target);
+      failures
+          .keySet()
+          .removeIf(source -> reported.contains(source) && failuresTo(source).containsKey(target));
+      if (!failures.isEmpty()) {
+        report(target, failures);
+        reported.add(target);
+      } else if (cluster.node(target).isEmpty()) {
+        found.add(
+            new HealthFinding(
+                Kind.UNREACHABLE,
+                target,
+                "Node %s at %s does not answer.".formatted(target, cluster.members().get(target)),
+                remedy(target, LinkFailure.Cause.TIMEOUT)));
+      }
+    }
+  }
+
+  /// By the id of the sender, without links that are cut on request.
+  private SortedMap<String, LinkFailure> failuresTo(String target) {
+    SortedMap<String, LinkFailure> failures = new TreeMap<>();
+    for (NodeHealth source : cluster.nodes()) {
+      LinkFailure failure = source.failureTo(target);
+      if (failure != null && !cluster.isCut(source.id(), target)) {
+        failures.put(source.id(), failure);
+      }
+    }
+    return failures;
+  }
+
+  private void report(String target, SortedMap<String, LinkFailure> failures) {
+    LinkFailure failure =
+        Collections.min(failures.values(), Comparator.comparing(LinkFailure::cause));
+    String evidence =
+        "%s %s cannot reach node %s at %s: %s."
+            .formatted(
+                failures.size() == 1 ? "Node" : "Nodes",
+                String.join(", ", failures.keySet()),
+                target,
+                cluster.members().get(target),
+                failure.detail());
+    NodeHealth running = cluster.node(target).filter(NodeHealth::isMeasured).orElse(null);
+    boolean isOfNetwork = failure.cause().compareTo(LinkFailure.Cause.REFUSED) >= 0;
+    if (running == null || !isOfNetwork) {
+      Kind kind =
+          failure.cause() == LinkFailure.Cause.IDENTITY ? Kind.WRONG_IDENTITY : Kind.UNREACHABLE;
+      found.add(new HealthFinding(kind, target, evidence, remedy(target, failure.cause())));
+      return;
+    }
+    boolean isOneWay = running.failureTo(failures.firstKey()) == null;
+    found.add(
+        new HealthFinding(
+            isOneWay ? Kind.ONE_WAY_LINK : Kind.UNREACHABLE,
+            target,
+            evidence
+                + " Node %s runs, and the other direction %s."
+                    .formatted(target, isOneWay ? "works" : "fails too"),
+            "Check the firewalls and routes between these hosts, as with 'nft list ruleset', and the --listen of node %s."
+                .formatted(target)));
+  }
+
+  private String remedy(String target, LinkFailure.Cause cause) {
+    return switch (cause) {
+      case IDENTITY -> IDENTITY_REMEDY;
+      case TLS ->
+          "Compare the certificates, the CA and --tls-mode of these nodes, as with 'raftctl cert"
+              + " ls'. Nodes reload replaced files.";
+      case DNS ->
+          "Correct the DNS record or /etc/hosts, and check it with 'getent hosts %s'."
+              .formatted(
+                  String.valueOf(cluster.members().get(target)).replaceFirst(":[0-9]+$", ""));
+      case OTHER_SERVER ->
+          "Find the program on that port with 'ss -ltnp', stop it, and start the node.";
+      case REFUSED ->
+          "Its process has probably ended. Read the end of its log, and start it, as with 'systemctl start raftctl@%s'."
+              .formatted(target);
+      case TIMEOUT, BROKEN ->
+          "Check that its host is up, that its process runs and is not stopped, and that no firewall drops its packets. If it is gone for good, run 'raftctl member remove %s'."
+              .formatted(target);
+    };
+  }
+}

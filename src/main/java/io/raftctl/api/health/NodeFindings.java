@@ -1,0 +1,260 @@
+package io.raftctl.api.health;
+
+import io.raftctl.api.Amounts;
+import io.raftctl.api.health.HealthFinding.Kind;
+import io.raftctl.api.status.NodeReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The problems that the report of a single node shows.
+public final class NodeFindings {
+  private static final int NEARLY_FULL_PERCENT = 80;
+
+  /// A node needs this much free space for its log and its snapshots, and more with more data.
+  private static final long FREE_BYTES_MIN = 200 << 20;
+
+  private static final int LEADER_CHANGES_MAX = 3;
+  private static final long LAG_MAX = 100_000;
+  private static final long SKEW_MILLIS_MAX = 1_000;
+  private static final long ROUND_TRIP_MILLIS_MAX = 500;
+  private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
+
+  private static final String FREE_DATA =
+      "Find large prefixes with 'raftctl du', delete keys, and run 'raftctl compact REVISION'.";
+
+  private final String id;
+  private final NodeReport status;
+  private final Measurements measured;
+  private final List<HealthFinding> found = new ArrayList<>();
+
+  private NodeFindings(NodeHealth node) {
+    this.id = node.id();
+    this.status = node.status();
+    this.measured = node.measurements();
+  }
+
+  public static List<HealthFinding> of(NodeHealth node) {
+    NodeFindings checks = new NodeFindings(node);
+    checks.checkData();
+    checks.checkDiskSpace();
+    checks.checkMemory();
+    checks.checkProgress();
+    checks.checkClock();
+    checks.checkElections();
+    node.measurements().certificates().forEach(checks::checkCertificate);
+    if (node.status().leads()) {
+      checks.checkAlarm();
+      node.measurements().peers().forEach(checks::checkFollower);
+    }
+    return checks.found;
+  }
+
+  private void add(Kind kind, String evidence, String remedy) {
+    found.add(new HealthFinding(kind, id, evidence, remedy));
+  }
+
+  private void checkAlarm() {
+    if (measured.alarm()) {
+      found.add(
+          new HealthFinding(
+              Kind.ALARM,
+              null,
+              "A client has raised the alarm NOSPACE, so the cluster accepts only deletions.",
+              "Run 'etcdctl alarm disarm'."));
+    }
+  }
+
+  private void checkData() {
+    if (!status.details().damage().isEmpty()) {
+      add(
+          Kind.CORRUPT_DATA,
+          "Node %s has corrupt data: %s.".formatted(id, status.details().damage()),
+          "Start all nodes, so that it can fetch a copy. If none has one, use 'raftctl recover'"
+              + " (docs/operate/repair.md).");
+    }
+    if (status.details().awaitedTerms() != null) {
+      add(
+          Kind.LOST_VOTE,
+          "Node %s has lost its term and vote, and takes no part in commits.".formatted(id),
+          "Start all other nodes. Remove those that are gone with 'raftctl member remove ID'.");
+    }
+    if (measured.programFails()) {
+      add(
+          Kind.PROGRAM_FAILS,
+          "The --exec program of node %s does not run, or does not answer.".formatted(id),
+          "Correct the program; 'raftctl status' shows its state.");
+    }
+  }
+
+  private void checkDiskSpace() {
+    Long free = measured.space().freeBytes();
+    long data = measured.space().dataBytes();
+    String sizes =
+        free == null
+            ? ""
+            : ": %s are free, and keys and history take %s"
+                .formatted(Amounts.bytes(free), Amounts.bytes(data));
+    String remedy = "Enlarge the disk, or delete other files on it. Otherwise: " + FREE_DATA;
+    if (status.details().diskFull()) {
+      add(Kind.DISK_FULL, "The disk of node %s is full%s.".formatted(id, sizes), remedy);
+    } else if (free != null && free < FREE_BYTES_MIN + data / 4) {
+      add(
+          Kind.DISK_NEARLY_FULL,
+          "The disk of node %s is nearly full%s.".formatted(id, sizes),
+          remedy);
+    }
+  }
+
+  private void checkMemory() {
+    Measurements.Space space = measured.space();
+    boolean isAtQuota = space.quotaPercent() >= 90 && status.details().memoryFull();
+    if (status.leads() && space.quotaPercent() >= NEARLY_FULL_PERCENT) {
+      add(
+          isAtQuota ? Kind.QUOTA_FULL : Kind.QUOTA_NEARLY_FULL,
+          "Keys and history take %s, which is %d%% of the quota."
+              .formatted(Amounts.bytes(space.dataBytes()), space.quotaPercent()),
+          FREE_DATA + " Or restart the nodes with a larger --quota-backend-bytes.");
+    }
+    long limit = space.heapBytes() / 3 * 2;
+    boolean isFull = status.details().memoryFull() && !isAtQuota;
+    if (isFull || 100 * space.heapUsedBytes() > NEARLY_FULL_PERCENT * limit) {
+      String sizes =
+          limit == 0
+              ? ""
+              : ": the data takes %s of %s, and writes stop at two thirds"
+                  .formatted(
+                      Amounts.bytes(space.heapUsedBytes()), Amounts.bytes(space.heapBytes()));
+      add(
+          isFull ? Kind.HEAP_FULL : Kind.HEAP_NEARLY_FULL,
+          "The heap of node %s is %s%s.".formatted(id, isFull ? "full" : "nearly full", sizes),
+          FREE_DATA + " Or restart the node with a larger -Xmx in RAFTCTL_JAVA_OPTS.");
+    }
+  }
+
+  private void checkProgress() {
+    Measurements.Progress progress = measured.progress();
+    String remedy =
+        "Check the disk and its other users, as with 'iostat -x 1'."
+            + (status.leads() && !measured.peers().isEmpty()
+                ? " 'raftctl leader transfer' lets another node lead."
+                : "");
+    if (progress.blockedMillis() > 0) {
+      add(
+          Kind.SLOW_DISK,
+          "Node %s has been waiting for its disk for %s."
+              .formatted(id, Amounts.millis(progress.blockedMillis())),
+          remedy);
+    } else if (progress.slowSyncMillis() > 0) {
+      add(
+          Kind.SLOW_DISK,
+          "The disk of node %s is slow: a recent fsync took %s."
+              .formatted(id, Amounts.millis(progress.slowSyncMillis())),
+          remedy);
+    }
+    if (progress.commitStalledMillis() > 0
+        && progress.blockedMillis() == 0
+        && measured.peers().stream().allMatch(peer -> peer.stalledMillis() == 0)) {
+      add(
+          Kind.STALLED_COMMIT,
+          "Node %s has not committed entry %d for %s."
+              .formatted(
+                  id, status.commitIndex() + 1, Amounts.millis(progress.commitStalledMillis())),
+          "Wait if a follower catches up in 'raftctl status --watch'. Otherwise check the disks.");
+    }
+    if (progress.applyStalledMillis() > 0) {
+      add(
+          Kind.STALLED_APPLY,
+          "Node %s has not applied the committed entry %d for %s."
+              .formatted(
+                  id, status.appliedIndex() + 1, Amounts.millis(progress.applyStalledMillis())),
+          "Wait if it is loading a snapshot. Otherwise read its log, and restart it.");
+    }
+  }
+
+  private void checkFollower(Measurements.Peer peer) {
+    if (peer.silent() || peer.failure() != null) {
+      return;
+    }
+    if (peer.stalledMillis() > 0) {
+      found.add(
+          new HealthFinding(
+              Kind.STALLED_FOLLOWER,
+              peer.id(),
+              "Node %s answers the heartbeats of node %s, but has stored no entry for %s; its lag is %d."
+                  .formatted(peer.id(), id, Amounts.millis(peer.stalledMillis()), peer.lag()),
+              "If its disk works, the link probably drops large packets. Check the MTU with 'ping -M do -s 1472 %s' on the host of node %s."
+                  .formatted(peer.address().replaceAll(":[0-9]+$|[\\[\\]]", ""), id)));
+    } else if (peer.lag() > LAG_MAX) {
+      found.add(
+          new HealthFinding(
+              Kind.LAGGING_FOLLOWER,
+              peer.id(),
+              "Node %s is %d entries behind the leader.".formatted(peer.id(), peer.lag()),
+              "Wait if LAG falls in 'raftctl status --watch'. Otherwise check its disk and its"
+                  + " link."));
+    }
+    long millis = status.details().roundTripMicros().getOrDefault(peer.id(), 0L) / 1_000;
+    if (millis > Math.max(ROUND_TRIP_MILLIS_MAX, measured.progress().electionTimeoutMillis())) {
+      found.add(
+          new HealthFinding(
+              Kind.SLOW_LINK,
+              peer.id(),
+              "A round trip from node %s to node %s takes %s."
+                  .formatted(id, peer.id(), Amounts.millis(millis)),
+              "Check the network. If the nodes are that far apart, raise --election-timeout on all"
+                  + " of them."));
+    }
+  }
+
+  /// A clock is wrong if it differs from most others.
+  private void checkClock() {
+    List<Long> differences =
+        measured.peers().stream()
+            .flatMap(peer -> Stream.ofNullable(peer.clockAheadMillis()))
+            .sorted(Comparator.comparingLong(Math::abs))
+            .toList();
+    long ahead = differences.isEmpty() ? 0 : differences.get((differences.size() - 1) / 2);
+    if (Math.abs(ahead) > SKEW_MILLIS_MAX) {
+      add(
+          Kind.CLOCK_SKEW,
+          "The clock of node %s is %s %s its peers."
+              .formatted(id, Amounts.millis(Math.abs(ahead)), ahead > 0 ? "ahead of" : "behind"),
+          "Synchronize it, as with 'timedatectl set-ntp true'.");
+    }
+  }
+
+  private void checkElections() {
+    Measurements.Progress progress = measured.progress();
+    if (progress.recentLeaderChanges() > LEADER_CHANGES_MAX) {
+      found.add(
+          new HealthFinding(
+              Kind.FREQUENT_ELECTIONS,
+              null,
+              "The leader has changed %d times in five minutes; the election timeout is %s."
+                  .formatted(
+                      progress.recentLeaderChanges(),
+                      Amounts.millis(progress.electionTimeoutMillis())),
+              "Look for restarts, CPU limits, swapping and packet loss. If the pauses cannot be"
+                  + " avoided, restart all nodes with a longer --election-timeout."));
+    }
+  }
+
+  private void checkCertificate(Measurements.Certificate certificate) {
+    long leftMillis = certificate.expiryMillis() - measured.clockMillis();
+    if (leftMillis < CERTIFICATE_NOTICE.toMillis()) {
+      add(
+          Kind.CERTIFICATE_EXPIRY,
+          "The certificate %s of node %s, or its CA, %s on %s."
+              .formatted(
+                  certificate.file(),
+                  id,
+                  leftMillis < 0 ? "expired" : "expires",
+                  Instant.ofEpochMilli(certificate.expiryMillis())),
+          "Run 'raftctl cert renew', or ask your CA, and replace the files. No restart is needed.");
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.raftctl.api.health;
+
+import io.raftctl.api.Amounts;
+import io.raftctl.api.status.NodeReport;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides by the progress of the nodes whether writes commit, and how many more nodes can fail.
+public final class WriteQuorum {
+  private final ClusterHealth cluster;
+  private final List<String> voters;
+  private final List<String> oldVoters;
+
+  /// The leader of the latest term that has one, as far as a node that reaches it knows.
+  private final @Nullable String leader;
+
+  WriteQuorum(ClusterHealth cluster) {
+    this.cluster = cluster;
+    Optional<Measurements> newest =
+        cluster.nodes().stream()
+            .filter(node -> !node.measurements().voters().isEmpty())
+            .max(Comparator.comparing(NodeHealth::status, NodeReport.NEWEST_LOG_LAST))
+            .map(NodeHealth::measurements);
+    this.voters = newest.map(Measurements::voters).orElse(List.copyOf(cluster.members().keySet()));
+    this.oldVoters = newest.map(Measurements::oldVoters).orElse(List.of());
+    this.leader =
+        cluster.nodes().stream()
+            .filter(this::knowsLeader)
+            .map(NodeHealth::status)
+            .max(Comparator.comparingLong(NodeReport::term))
+            .map(NodeReport::leader)
+            .orElse(null);
+  }
+
+  private boolean knowsLeader(NodeHealth node) {
+    String named = node.status().leader();
+    return named != null
+        && cluster.node(named).map(it -> it.status().leads()).orElse(node.failureTo(named) == null);
+  }
+
+  public @Nullable String leader() {
+    return leader;
+  }
+
+  /// Whether a write that adds data would be committed and applied now.
+  public boolean writesWork() {
+    return obstacle().isEmpty();
+  }
+
+  private String obstacle() {
+    if (leader == null) {
+      return "there is no leader";
+    }
+    NodeHealth leading = cluster.node(leader).orElse(null);
+    if (leading != null && (leading.measurements().alarm() || !canLead(leading))) {
+      return "the leader, node %s, cannot accept them".formatted(leader);
+    }
+    for (List<String> group : groups()) {
+      int working = working(group).size();
+      if (working <= group.size() / 2) {
+        return "they reach %d of %d voters, and need %d"
+            .formatted(working, group.size(), group.size() / 2 + 1);
+      }
+    }
+    long stalledMillis =
+        leading == null ? 0 : leading.measurements().progress().commitStalledMillis();
+    return stalledMillis > 0
+        ? "no entry has been committed for " + Amounts.millis(stalledMillis)
+        : "";
+  }
+
+  private static boolean canLead(NodeHealth node) {
+    NodeReport.Details details = node.status().details();
+    return !details.diskFull()
+        && !details.memoryFull()
+        && !node.measurements().programFails()
+        && node.measurements().progress().applyStalledMillis() == 0;
+  }
+
+  private List<List<String>> groups() {
+    return oldVoters.isEmpty() ? List.of(voters) : List.of(voters, oldVoters);
+  }
+
+  private List<String> working(List<String> group) {
+    return group.stream().filter(this::storesEntries).toList();
+  }
+
+  private boolean storesEntries(String voter) {
+    Optional<NodeHealth> own = cluster.node(voter);
+    if (leader == null
+        || !cluster.areLinked(leader, voter)
+        || own.filter(it -> !canStore(it)).isPresent()) {
+      return false;
+    }
+    return cluster
+        .node(leader)
+        .flatMap(node -> node.peer(voter))
+        .map(peer -> !peer.silent() && peer.stalledMillis() == 0)
+        .orElse(leader.equals(own.map(node -> node.status().leader()).orElse(voter)));
+  }
+
+  /// A follower accepts entries until nine tenths of its heap are in use.
+  static boolean canStore(NodeHealth node) {
+    Measurements.Space space = node.measurements().space();
+    return !node.status().details().diskFull()
+        && node.status().details().awaitedTerms() == null
+        && node.measurements().progress().blockedMillis() == 0
+        && 10 * space.heapUsedBytes() <= 9 * space.heapBytes();
+  }
+
+  /// How many more nodes can fail, whichever they are; 0 if writes do not work.
+  public int failureTolerance() {
+    return writesWork() ? groups().stream().mapToInt(this::failureTolerance).min().orElse(0) : 0;
+  }
+
+  private int failureTolerance(List<String> group) {
+    List<String> working = working(group);
+    List<String> followers = working.stream().filter(id -> !id.equals(leader)).toList();
+    if (!followers.stream()
+        .allMatch(id -> cluster.node(id).map(WriteQuorum::canLead).orElse(true))) {
+      return 0; // Such a follower may win the next election.
+    }
+    List<Long> reach =
+        followers.stream()
+            .map(id -> followers.stream().filter(other -> cluster.areLinked(id, other)).count())
+            .toList();
+    return failureTolerance(working.size(), group.size() / 2 + 1, reach);
+  }
+
+  /// The number of failures that leave a majority, and a successor of the leader that reaches it.
+  /// If several links are cut, the true number can be higher, but never lower.
+  ///
+  /// @param reach for each possible successor, the voters that it reaches: with itself, without the
+  ///   leader
+  public static int failureTolerance(int working, int majority, List<Long> reach) {
+    for (int failures = working - majority; failures > 0; failures--) {
+      int needed = majority + failures - 1;
+      if (reach.stream().filter(count -> count >= needed).count() >= failures) {
+        return failures;
+      }
+    }
+    return 0;
+  }
+
+  /// The result in one sentence.
+  public String summary() {
+    if (!writesWork()) {
+      return "Writes do not work: " + obstacle() + ".";
+    }
+    int spare = failureTolerance();
+    return "Node %s leads: writes work, %s can fail."
+        .formatted(
+            leader,
+            spare == 0
+                ? "but no more nodes"
+                : spare == 1 ? "and 1 more node" : "and " + spare + " more nodes");
+  }
+}

@@ -1,0 +1,125 @@
+package io.raftctl.service.admin;
+
+import io.raftctl.api.Build;
+import io.raftctl.api.health.ClusterHealth;
+import io.raftctl.api.health.Measurements;
+import io.raftctl.api.health.NodeHealth;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeCounters;
+import io.raftctl.node.ProgressMonitor;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.statemachine.exec.ExecMachine;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.KeySpace;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Measures this node, and collects the reports of the others. Any thread may call.
+public final class HealthService {
+  /// Asks another node for its report. The result is empty if it gives none in time.
+  @FunctionalInterface
+  public interface PeerHealth {
+    CompletableFuture<Optional<NodeHealth>> ask(NodeId node);
+  }
+
+  private final ServedNode served;
+  private final PeerHealth peers;
+  private final long quotaBytes;
+  private final Supplier<List<Measurements.Certificate>> certificates;
+
+  public HealthService(
+      ServedNode served,
+      PeerHealth peers,
+      long quotaBytes,
+      Supplier<List<Measurements.Certificate>> certificates) {
+    this.served = served;
+    this.peers = peers;
+    this.quotaBytes = quotaBytes;
+    this.certificates = certificates;
+  }
+
+  /// Waits for the other nodes. They may elect a leader while one of them is silent, so the rest is
+  /// then asked again.
+  public ClusterHealth cluster() {
+    SortedMap<String, String> members = new TreeMap<>();
+    served.members().forEach((id, address) -> members.put(id.value(), address.toString()));
+    List<NodeId> others = others();
+    List<NodeHealth> answers = ask(others);
+    if (answers.size() < others.size()) {
+      answers = ask(answers.stream().map(node -> new NodeId(node.id())).toList());
+    }
+    return new ClusterHealth(members, Stream.concat(answers.stream(), Stream.of(own())).toList());
+  }
+
+  private List<NodeId> others() {
+    return served.members().keySet().stream().filter(id -> !id.equals(served.id())).toList();
+  }
+
+  private List<NodeHealth> ask(List<NodeId> nodes) {
+    List<CompletableFuture<Optional<NodeHealth>>> requests =
+        nodes.stream().map(peers::ask).toList();
+    return requests.stream().flatMap(request -> request.join().stream()).toList();
+  }
+
+  /// It may wait for the file system.
+  public NodeHealth own() {
+    Node node = served.node();
+    KeyValueStore store = served.store();
+    KeySpace keys =
+        Objects.requireNonNullElse(store == null ? null : store.keySpace(), KeySpace.EMPTY);
+    ExecMachine program = served.program();
+    NodeCounters counters = node.counters();
+    var space =
+        new Measurements.Space(
+            keys.bytes(),
+            node.freeBytes(),
+            counters.memoryBytes(),
+            counters.heapBytes(),
+            100 * keys.bytes() / quotaBytes);
+    Configuration members = node.status().members();
+    Instant now = Instant.EPOCH.plusNanos(node.clock().wallNanos());
+    Map<NodeId, Long> ahead =
+        served.traffic().clocks().aheadMillis(now, node.clock().steadyNanos());
+    return new NodeHealth(
+        served.report(),
+        new Measurements(
+            Build.version(),
+            now.toEpochMilli(),
+            ServedNode.texts(members.voters()),
+            ServedNode.texts(members.outgoing()),
+            !keys.alarms().isEmpty(),
+            program != null && program.health().fails(),
+            space,
+            counters.progress().measure(node.blockedFor()),
+            others().stream().map(id -> peer(id, ahead.get(id))).toList(),
+            certificates.get()));
+  }
+
+  private Measurements.Peer peer(NodeId id, @Nullable Long clockAheadMillis) {
+    ProgressMonitor.Follower follower =
+        served
+            .node()
+            .counters()
+            .progress()
+            .followers()
+            .getOrDefault(id, new ProgressMonitor.Follower(0, false, 0, 0));
+    return new Measurements.Peer(
+        id.value(),
+        String.valueOf(served.addressOf(id)),
+        served.traffic().linkFailure(id),
+        clockAheadMillis,
+        follower.lag(),
+        follower.isSilent(),
+        follower.stalledMillis());
+  }
+}

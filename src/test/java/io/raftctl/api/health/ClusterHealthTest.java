@@ -1,0 +1,130 @@
+package io.raftctl.api.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonParser;
+import com.grack.nanojson.JsonParserException;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
+import io.raftctl.api.status.NodeReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Node 1 leads nodes 2 and 3. Each test changes fields of their healthy reports.
+class ClusterHealthTest {
+  private static final List<String> IDS = List.of("1", "2", "3");
+
+  /// @param changes such as `2.freeBytes=5`, or `1>2.lag=7` for the view of a peer
+  private static ClusterHealth health(String changes, String... answering)
+      throws JsonParserException {
+    List<NodeHealth> nodes = new ArrayList<>();
+    for (String id : answering.length == 0 ? IDS : List.of(answering)) {
+      List<JsonObject> peers = new ArrayList<>();
+      for (String peer : IDS.stream().filter(it -> !it.equals(id)).toList()) {
+        peers.add(
+            changed(
+                JsonData.of("id", peer).and("address", "db:1").and("clockAheadMillis", 0),
+                id + ">" + peer,
+                changes));
+      }
+      JsonObject json =
+          JsonData.of("id", id)
+              .and("role", id.equals("1") ? "leader" : "follower")
+              .and("leader", "1")
+              .and("version", "0.6.0")
+              .and("heapBytes", 3000)
+              .and("voters", new JsonArray(IDS))
+              .and("peers", new JsonArray(peers));
+      changed(json, id, changes);
+      json.put("space", new JsonObject(json));
+      json.put("progress", new JsonObject(json));
+      nodes.add(new NodeHealth(NodeReport.of(json), Measurements.of(json)));
+    }
+    return new ClusterHealth(
+        new TreeMap<>(Map.of("1", "db1:1", "2", "db2:1", "3", "db3:1")), nodes);
+  }
+
+  private static JsonObject changed(JsonObject json, String owner, String changes)
+      throws JsonParserException {
+    for (String change : changes.split(" ", -1)) {
+      String[] parts = change.split("[.=]", 3);
+      if (parts[0].equals(owner)) {
+        json.put(
+            parts[1],
+            parts[1].equals("failure")
+                ? JsonData.of("cause", parts[2])
+                : JsonParser.any().from(parts[2]));
+      }
+    }
+    return json;
+  }
+
+  /// A tolerance of -1 means that writes do not work.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1.alarm=true | -1 | alarm | etcdctl alarm disarm
+          2.damage="entry7" | 1 | corrupt-data | entry7
+          2.awaitedTerms=["3"] | 0 | lost-vote | Node 2
+          2.diskFull=true 1>2.stalledMillis=5000 | 0 | disk-full | node 2 is full
+          2.freeBytes=52428800 | 1 | disk-nearly-full | 50.0MiB are free
+          1.memoryFull=true 1.heapUsedBytes=2100 | -1 | heap-full | -Xmx
+          3.heapUsedBytes=1700 | 1 | heap-nearly-full | node 3
+          1.memoryFull=true 1.quotaPercent=97 | -1 | quota-full | 97%
+          1.quotaPercent=80 2.quotaPercent=80 | 1 | quota-nearly-full | 80%
+          1.programFails=true | -1 | program-fails | --exec
+          3.blocked=true 1>3.failure=timeout | 0 | blocked | raftctl unblock 3
+          1>3.failure=dns 2>3.failure=dns | 0 | unreachable | getent hosts db3
+          1>3.failure=tls 2>3.failure=tls 3>1.failure=tls | 0 | unreachable | cannot reach node 3
+          1>3.failure=identity | 0 | wrong-identity | Keep all data
+          2>3.failure=timeout | 0 | one-way-link | Node 2 cannot reach node 3
+          2>3.failure=timeout 3>2.failure=timeout | 0 | unreachable | fails too
+          3.slowSyncMillis=300 | 1 | slow-disk | 300 ms
+          3.blockedMillis=9000 | 0 | slow-disk | for 9 s
+          1>3.stalledMillis=5000 | 0 | stalled-follower | 1472 db'
+          1.applyStalledMillis=5000 | -1 | stalled-apply | for 5 s
+          1>3.lag=200000 | 1 | lagging-follower | 200000 entries
+          1.roundTripMicros={"2":900000} | 1 | slow-link | 900 ms
+          3>1.clockAheadMillis=-6000 3>2.clockAheadMillis=-6000 | 1 | clock-skew | 6 s behind
+          1.recentLeaderChanges=4 2.recentLeaderChanges=5 | 1 | frequent-elections | 4 times
+          2.certificates=[{"expiryMillis":9000}] | 1 | certificate-expiry | expires on
+          2.version="" 1>2.clockAheadMillis=6000 | 1 | mixed-versions | node 2 runs an earlier
+          """)
+  void problemHasOneFinding(String changes, int tolerance, String code, String text)
+      throws JsonParserException {
+    ClusterHealth health = ClusterHealth.of(Json.object(JsonWriter.string(health(changes).json())));
+
+    assertThat(health.findings()).extracting(it -> it.kind().code()).containsExactly(code);
+    assertThat(health.findings().getFirst().toString()).contains(text);
+    assertThat(health.quorum().writesWork() ? health.quorum().failureTolerance() : -1)
+        .isEqualTo(tolerance);
+  }
+
+  @Test
+  void nodeOfAnotherHistoryDoesNotCompleteTheView() throws JsonParserException {
+    ClusterHealth third = health("", "3");
+    assertThat(health("1>3.failure=timeout", "1", "2").completedBy(third).nodes()).hasSize(3);
+    assertThat(health("1>3.failure=identity", "1", "2").completedBy(third).nodes()).hasSize(2);
+  }
+
+  @Test
+  void manualListsEachFinding() throws IOException {
+    Path page = Path.of(System.getProperty("raftctl.basedir"), "docs/operate/health.md");
+    assertThat(Files.readString(page))
+        .contains(Stream.of(HealthFinding.Kind.values()).map(it -> "`" + it.code() + "`").toList());
+  }
+}

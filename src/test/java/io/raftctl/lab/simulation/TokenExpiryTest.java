@@ -1,0 +1,56 @@
+package io.raftctl.lab.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.lab.simulation.config.DiskConfig;
+import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.LinkConfig;
+import io.raftctl.lab.simulation.config.NodeConfig;
+import io.raftctl.lab.simulation.config.WorldConfig;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.InjectedBug;
+import io.raftctl.lab.simulation.world.SimulatedServices;
+import io.raftctl.service.Caller;
+import io.raftctl.service.admin.TokenExpiry;
+import io.raftctl.statemachine.access.AccessToken;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TokenExpiryTest {
+  private static final long MINUTE_MICROS = 60_000_000;
+
+  private long clockMillis;
+
+  @Test
+  void tokenIsRemovedOnlyAfterAWholeHourOfBeingExpired() {
+    var config =
+        new WorldConfig(
+            1,
+            0,
+            LinkConfig.CALM,
+            DiskConfig.CALM,
+            NodeConfig.CALM,
+            EnumSet.noneOf(FaultConfig.class));
+    ScriptedWorld world = new ScriptedWorld(1, config, RunObservers.none(), InjectedBug.NONE);
+    world.begin();
+    world.pass(MINUTE_MICROS);
+    SimulatedServices node = world.cluster().runs().findFirst().orElseThrow().services();
+    new TokenExpiry(node.commands(), () -> clockMillis, node).start();
+    var _ =
+        node.tokens()
+            .create(Caller.NODE, new AccessToken("a".repeat(64), "", List.of("read"), "", 1_000));
+
+    clockMillis = Duration.ofDays(2).toMillis();
+    world.pass(10 * MINUTE_MICROS);
+    clockMillis = 0;
+    world.pass(MINUTE_MICROS);
+    clockMillis = 1_000;
+    world.pass(58 * MINUTE_MICROS);
+    assertThat(node.commands().node().access().all()).hasSize(1);
+
+    world.pass(4 * MINUTE_MICROS);
+    assertThat(node.commands().node().access().all()).isEmpty();
+  }
+}
