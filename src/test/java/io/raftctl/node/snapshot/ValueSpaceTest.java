@@ -91,7 +91,7 @@ class ValueSpaceTest {
     for (int key = 0; key < 70_000; key++) {
       node.apply(Request.Put.of(Bytes.of("small" + key), Bytes.of("1")));
     }
-    node.apply(new Request.DeleteRange(KeyRange.ALL, false));
+    node.apply(new Request.DeleteRange(KeyRange.from(Bytes.of("a")), false));
     while (node.applier.more()) {
       node.applier.apply(List.of());
     }
