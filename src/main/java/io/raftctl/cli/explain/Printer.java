@@ -107,6 +107,10 @@ final class Printer {
     WriteQuorum quorum = health.quorum();
     Explanation cluster =
         run.agreesWith(quorum) ? run.cluster() : new Explanation(quorum.summary(), List.of());
+    if (health.findings().stream().anyMatch(it -> it.kind() != HealthFinding.Kind.BLOCKED)) {
+      // The sentences after that about the leader guess at the causes, which the findings know.
+      cluster = new Explanation(cluster.title(), cluster.sentences().stream().limit(1).toList());
+    }
     print(List.of(cluster), lastEvents(run, it -> !it.sentence().minor()), health);
   }
 
