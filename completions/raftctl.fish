@@ -101,7 +101,7 @@ complete -c raftctl -n '__raftctl_runs node' -l faults -d 'Let commands such as 
 complete -c raftctl -n '__raftctl_runs node' -l packets -d 'Let '\''block'\'' drop real packets; this needs NET_ADMIN.'
 complete -c raftctl -n '__raftctl_runs node' -l snapshot-bytes -x -d 'Minimum size of the log between snapshots (default: 64MiB).'
 complete -c raftctl -n '__raftctl_runs node' -l history -x -d 'Memory for old revisions, or all (default: up to 32MiB).'
-complete -c raftctl -n '__raftctl_runs node' -l exec -x -F -d 'State machine program, run by sh -c (default: the built-in store).'
+complete -c raftctl -n '__raftctl_runs node' -l exec -x -F -d 'Use this shell command as the state machine (docs/use/exec.md).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of the program: lines or jsonl (default: lines).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-timeout -x -d 'Skip a command if the program takes longer; 0s: never (default: 1m).'
 complete -c raftctl -n '__raftctl_runs node' -l tls-mode -x -a 'accept prefer require' -d 'accept, prefer or require (default); see docs/operate/security.md.'
@@ -420,7 +420,7 @@ complete -c raftctl -n '__raftctl_runs wait' -l token-file -r -F -d 'File with a
 complete -c raftctl -n '__raftctl_runs wait' -l user -x -d 'Log in as this user.'
 complete -c raftctl -n '__raftctl_runs wait' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
-complete -c raftctl -n __fish_use_subcommand -a explain -d 'Explain the state of the cluster, its problems and their remedies'
+complete -c raftctl -n __fish_use_subcommand -a explain -d 'Explain the state of the cluster, and its problems'
 complete -c raftctl -n '__raftctl_runs explain' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs explain' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs explain' -l from -x -d 'Explain a recorded run: an HTML file that --report has written.'

@@ -49,7 +49,7 @@ class ActionOptionsTest {
           "lease keepalive 1 | --once",
           "lease revoke 1 |",
           "lease ls |",
-          "snapshot save a |",
+          "snapshot save a | --stale",
           "snapshot restore a | --data-dir --id --cluster --keep-revision --drop-tokens",
           "snapshot verify a |",
           "snapshot ls |",

@@ -49,8 +49,8 @@ class OperatorPortTest {
     assertThat(answer.body())
         .isEqualTo(
             "there is no such path; the paths are /, /block, /unblock, /disk, /clock, /test,"
-                + " /status, /metrics, /livez, /readyz, /v1/events, /v1/cluster, /v1/keys,"
-                + " /v1/submit, /v1/block, /v1/unblock\n");
+                + " /status, /metrics, /livez, /readyz, /v1/events, /v1/cluster, /v1/health,"
+                + " /v1/keys, /v1/submit, /v1/block, /v1/unblock\n");
   }
 
   @Test

@@ -128,7 +128,8 @@ final class LinkFindings {
             evidence
                 + " Node %s runs, and the other direction %s."
                     .formatted(target, isOneWay ? "works" : "fails too"),
-            "Check the firewalls and routes between these hosts, as with 'nft list ruleset', and the --listen of node %s."
+            ("Check the firewalls and routes between these hosts, as with 'nft list"
+                    + " ruleset', and the --listen of node %s.")
                 .formatted(target)));
   }
 
@@ -145,10 +146,13 @@ final class LinkFindings {
       case OTHER_SERVER ->
           "Find the program on that port with 'ss -ltnp', stop it, and start the node.";
       case REFUSED ->
-          "Its process has probably ended. Read the end of its log, and start it, as with 'systemctl start raftctl@%s'."
+          ("Its process has probably ended. Read the end of its log, and start it, as with"
+                  + " 'systemctl start raftctl@%s'.")
               .formatted(target);
       case TIMEOUT, BROKEN ->
-          "Check that its host is up, that its process runs and is not stopped, and that no firewall drops its packets. If it is gone for good, run 'raftctl member remove %s'."
+          ("Check that its host is up, that its process runs and is not stopped, and that"
+                  + " no firewall drops its packets. If it is gone for good, run 'raftctl member"
+                  + " remove %s'.")
               .formatted(target);
     };
   }

@@ -184,9 +184,11 @@ public final class NodeFindings {
           new HealthFinding(
               Kind.STALLED_FOLLOWER,
               peer.id(),
-              "Node %s answers the heartbeats of node %s, but has stored no entry for %s; its lag is %d."
+              ("Node %s answers the heartbeats of node %s, but has stored no entry for %s;"
+                      + " its lag is %d.")
                   .formatted(peer.id(), id, Amounts.millis(peer.stalledMillis()), peer.lag()),
-              "If its disk works, the link probably drops large packets. Check the MTU with 'ping -M do -s 1472 %s' on the host of node %s."
+              ("If its disk works, the link probably drops large packets. Check the MTU"
+                      + " with 'ping -M do -s 1472 %s' on the host of node %s.")
                   .formatted(peer.address().replaceAll(":[0-9]+$|[\\[\\]]", ""), id)));
     } else if (peer.lag() > LAG_MAX) {
       found.add(

@@ -48,7 +48,7 @@ public final class ExplainCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Explain the state of the cluster, its problems and their remedies.
+    Explain the state of the cluster, and its problems.
 
       leader      why a node leads, or why none does
       node ID     the role of a node, and its last votes and refusals

@@ -39,7 +39,6 @@ public final class NodeCommand extends Subcommand {
     RAFTCTL_ID sets --id, and so on. Exit codes: 2 wrong settings; 5 not admitted; 6 I/O failed.
 
     Examples:
-      raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md
       raftctl node --id 4 --listen 127.0.0.1:8084 --http 127.0.0.1:9094 --join 127.0.0.1:8081
       raftctl node --id 2 --http 127.0.0.1:9092 --peers 1=127.0.0.1:8081,2=127.0.0.1:8082
     """;

@@ -94,7 +94,7 @@ final class NodeOptions {
           "--history", "SIZE", "Memory for old revisions, or all (default: up to 32MiB).");
   private final OptionSpec exec =
       syntax.option(
-          "--exec", "CMD", "State machine program, run by sh -c (default: the built-in store).");
+          "--exec", "CMD", "Use this shell command as the state machine (docs/use/exec.md).");
   private final OptionSpec execProtocol =
       syntax.option(
           "--exec-protocol",

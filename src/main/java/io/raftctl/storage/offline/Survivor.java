@@ -79,9 +79,9 @@ public final class Survivor implements Closeable {
   /// Reads a whole directory that no node uses.
   ///
   /// @param givenUp the first entry to omit, with all later ones; 0 for none
-  /// @throws StorageException if an earlier command is damaged, or the directory no longer has the
-  ///   state before that entry. The new cluster must not silently lack entries that may have been
-  ///   acknowledged
+  /// @throws StorageException if the first damaged command is another one, or the directory no
+  ///   longer has the state before that entry. The new cluster must not silently lack entries that
+  ///   may have been acknowledged
   public static Survivor open(Disk disk, long givenUp) throws IOException {
     try {
       return new Survivor(disk, givenUp);
@@ -113,8 +113,8 @@ public final class Survivor implements Closeable {
     }
   }
 
-  /// Checks that no command before `givenUp` is damaged. Damage that the snapshot covers is
-  /// ignored. So are damaged members, which the new cluster does not have.
+  /// Checks that `givenUp` is the first entry with a damaged command, if there is one. Damage that
+  /// the snapshot covers is ignored. So are damaged members, which the new cluster does not have.
   private void requireWhole() {
     List<EntryId> lost =
         log.damaged().stream()
@@ -123,7 +123,7 @@ public final class Survivor implements Closeable {
             .filter(id -> keepsLog() && id.index() > base.index())
             .toList();
     long first = lost.isEmpty() ? 0 : lost.getFirst().index();
-    if (first == 0 || (givenUp != 0 && givenUp <= first)) {
+    if (first == 0 || givenUp == first) {
       return;
     }
     String count = lost.size() == 1 ? "" : " (%d entries are damaged)".formatted(lost.size());

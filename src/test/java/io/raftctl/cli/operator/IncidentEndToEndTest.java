@@ -129,7 +129,9 @@ class IncidentEndToEndTest {
         script(
             """
             post() { curl -s -H "Authorization: $token" "$NODE/v3/$1" -d "$2" | tr -d '\\n'; echo; }
-            login() { token=$(post auth/authenticate '{"name":"'$1'","password":"pw"}' | jq -r .token); }
+            login() {
+              token=$(post auth/authenticate '{"name":"'$1'","password":"pw"}' | jq -r .token)
+            }
             for name in root ann; do
               post auth/user/add '{"name":"'$name'","password":"pw"}'
               post auth/role/add '{"name":"'$name'"}'

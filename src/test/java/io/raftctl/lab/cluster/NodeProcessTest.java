@@ -92,6 +92,7 @@ class NodeProcessTest {
             entry("RAFTCTL_EXEC_TIMEOUT", "x"),
             entry("RAFTCTL_HEARTBEAT", "x"),
             entry("RAFTCTL_HISTORY", "x"),
+            entry("RAFTCTL_STRICT_AUTH", "x"),
             entry("RAFTCTL_SNAPSHOT_BYTES", "x"));
 
     environment.remove("RAFTCTL_EXEC_TIMEOUT");

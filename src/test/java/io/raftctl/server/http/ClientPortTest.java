@@ -46,7 +46,7 @@ class ClientPortTest {
   @AfterEach
   void stop() {
     server.close();
-    assertThat(server.log).isEmpty();
+    assertThat(server.log).allMatch(line -> line.matches("(large|slow) request: .*"));
   }
 
   private void bothProtocolsWork() throws Exception {

@@ -230,10 +230,10 @@ final class OfflineTest {
   @Test
   void damagedEntryAndLaterOnesAreOmittedOnlyOnRequest() throws IOException {
     fill(disk);
-    assertThatThrownBy(() -> Survivor.open(disk, 20))
-        .as("all entries are there")
-        .isInstanceOf(StorageException.class)
-        .hasMessageContaining("has lost no entry");
+    try (Survivor earlier = Survivor.open(disk, 20)) {
+      assertThat(earlier.last().index()).isEqualTo(19);
+    }
+    assertThatThrownBy(() -> Survivor.open(disk, 99)).hasMessageContaining("ends with entry");
     rot(new EntryId(2, 23));
     rot(new EntryId(3, 29));
     for (long other : new long[] {1, 22, 24, 29, 31}) {
@@ -267,9 +267,7 @@ final class OfflineTest {
     }
     rot(new EntryId(1, 1));
     rot(new EntryId(1, 3));
-    assertThatThrownBy(() -> Survivor.open(disk, 1))
-        .isInstanceOf(StorageException.class)
-        .hasMessageContaining("has lost no entry that a new cluster needs");
+
     List<Entry> kept = new ArrayList<>();
     try (Survivor survivor = Survivor.open(disk, 0)) {
       survivor.entries(kept::add);
