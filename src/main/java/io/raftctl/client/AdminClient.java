@@ -219,10 +219,17 @@ public final class AdminClient {
 
   /// Requests from the leader a snapshot of everything that is committed now.
   public SnapshotStream snapshot() {
-    return cluster.callLeader(
-        Kind.SNAPSHOT,
-        cluster.deadline(),
-        node -> new SnapshotStream(node.address(), node.snapshot(false)));
+    try {
+      return cluster.callLeader(
+          Kind.SNAPSHOT,
+          cluster.deadline(),
+          node -> new SnapshotStream(node.address(), node.snapshot(false)));
+    } catch (ClusterException e) {
+      throw e.is(ErrorCode.UNAVAILABLE) && e.problem().message().contains("knows no leader")
+          ? ClusterException.unavailable(
+              e.problem().message(), "see 'raftctl explain'; --stale saves without a leader")
+          : e;
+    }
   }
 
   /// Requests a snapshot from the most up-to-date node, which needs no leader.

@@ -128,8 +128,8 @@ final class LinkFindings {
             evidence
                 + " Node %s runs, and the other direction %s."
                     .formatted(target, isOneWay ? "works" : "fails too"),
-            ("Check the firewalls and routes between these hosts, as with 'nft list"
-                    + " ruleset', and the --listen of node %s.")
+            ("Unless it has just started, check the firewalls and routes between these hosts, as"
+                    + " with 'nft list ruleset', and the --listen of node %s.")
                 .formatted(target)));
   }
 
@@ -137,8 +137,8 @@ final class LinkFindings {
     return switch (cause) {
       case IDENTITY -> IDENTITY_REMEDY;
       case TLS ->
-          "Compare the certificates, the CA and --tls-mode of these nodes, as with 'raftctl cert"
-              + " ls'. Nodes reload replaced files.";
+          "Compare the certificates, the CA and --tls-mode of these nodes, as with 'openssl verify"
+              + " -CAfile ca.crt FILE'. Nodes reload replaced files.";
       case DNS ->
           "Correct the DNS record or /etc/hosts, and check it with 'getent hosts %s'."
               .formatted(
@@ -147,13 +147,19 @@ final class LinkFindings {
           "Find the program on that port with 'ss -ltnp', stop it, and start the node.";
       case REFUSED ->
           ("Its process has probably ended. Read the end of its log, and start it, as with"
-                  + " 'systemctl start raftctl@%s'.")
-              .formatted(target);
+                      + " 'systemctl start raftctl@%s'. ")
+                  .formatted(target)
+              + ifGone(target);
       case TIMEOUT, BROKEN ->
-          ("Check that its host is up, that its process runs and is not stopped, and that"
-                  + " no firewall drops its packets. If it is gone for good, run 'raftctl member"
-                  + " remove %s'.")
-              .formatted(target);
+          "Check that its host is up, that its process runs and is not stopped, and that no"
+              + " firewall drops its packets. "
+              + ifGone(target);
     };
+  }
+
+  private String ifGone(String target) {
+    return cluster.quorum().leader() != null
+        ? "If it is gone for good, run 'raftctl member remove %s'.".formatted(target)
+        : "If a majority is gone for good, use 'raftctl recover' (docs/operate/recovery.md).";
   }
 }

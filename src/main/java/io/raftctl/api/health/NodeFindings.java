@@ -125,7 +125,7 @@ public final class NodeFindings {
       String sizes =
           limit == 0
               ? ""
-              : ": the data takes %s of %s, and writes stop at two thirds"
+              : ": %s of %s are in use; writes stop at 66%%, until it is below 60%%"
                   .formatted(
                       Amounts.bytes(space.heapUsedBytes()), Amounts.bytes(space.heapBytes()));
       add(

@@ -47,6 +47,12 @@ final class LiveCluster {
     try {
       run = events();
     } catch (ClusterException e) {
+      if (e.is(ErrorCode.DENIED)) {
+        throw new ClusterException(
+            ErrorCode.DENIED,
+            e.problem().message(),
+            "the events show all keys; 'raftctl explain --check' does without them");
+      }
       if (!e.is(ErrorCode.UNAVAILABLE)) {
         throw e;
       }
@@ -68,6 +74,9 @@ final class LiveCluster {
     } else {
       report.line(health.quorum().summary());
       Printer.printFindings(health, report);
+      if (file != null) {
+        report.line("saved " + file);
+      }
     }
     boolean isHealthy = health.quorum().writesWork() && health.findings().isEmpty();
     return isHealthy || !failsOnProblem ? ExitCode.DONE : ExitCode.NEGATIVE;

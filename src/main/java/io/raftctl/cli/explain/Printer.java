@@ -35,6 +35,13 @@ final class Printer {
   private static final Set<String> ELECTION =
       Set.of("start", "election", "leader", "vote", "cut", "fault");
 
+  /// With these problems, a running node looks paused, or the events are those of another cluster.
+  private static final Set<HealthFinding.Kind> MISLEADING_EVENTS =
+      Set.of(
+          HealthFinding.Kind.STALLED_FOLLOWER,
+          HealthFinding.Kind.ONE_WAY_LINK,
+          HealthFinding.Kind.WRONG_IDENTITY);
+
   private final Report report;
   private final long nowMicros;
   private final LongFunction<String> time;
@@ -105,6 +112,10 @@ final class Printer {
   /// The measured health replaces a conclusion from the events that contradicts it.
   void print(ClusterHealth health, ExplainedRun run) {
     WriteQuorum quorum = health.quorum();
+    if (health.findings().stream().anyMatch(it -> MISLEADING_EVENTS.contains(it.kind()))) {
+      print(List.of(new Explanation(quorum.summary(), List.of())), List.of(), health);
+      return;
+    }
     Explanation cluster =
         run.agreesWith(quorum) ? run.cluster() : new Explanation(quorum.summary(), List.of());
     if (health.findings().stream().anyMatch(it -> it.kind() != HealthFinding.Kind.BLOCKED)) {

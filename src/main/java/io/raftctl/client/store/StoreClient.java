@@ -261,7 +261,11 @@ public final class StoreClient {
           ClusterException.usage("the transaction changes a key twice", "change each key once");
       case KEY_NOT_FOUND -> ClusterException.negative("there is no such key", "");
       case COMPACTED ->
-          ClusterException.negative(revision + " was compacted", "choose a newer one");
+          ClusterException.negative(
+              revision + " was compacted",
+              request instanceof Request.Compact
+                  ? "there is nothing left to do"
+                  : "choose a newer one");
       case FUTURE_REVISION ->
           ClusterException.negative(revision + " does not exist yet", "choose an earlier one");
       case LEASE_NOT_FOUND ->

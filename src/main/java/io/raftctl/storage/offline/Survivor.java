@@ -66,10 +66,12 @@ public final class Survivor implements Closeable {
     try {
       requireReachable();
       findSnapshot();
-      if (givenUp != 0 && !keepsLog()) {
-        throw new StorageException(disk + " has no valid log before entry " + givenUp, ADVICE);
-      }
       requireWhole();
+      if (givenUp > log.terms().lastIndex() || (givenUp != 0 && !keepsLog())) {
+        throw new StorageException(
+            "the log of %s has no entry %d".formatted(disk, givenUp),
+            "'raftctl log dump' shows its entries");
+      }
     } catch (IOException | StorageException e) {
       log.close();
       throw e;
@@ -102,11 +104,7 @@ public final class Survivor implements Closeable {
                 .filter(index -> index >= start)
                 .min()
                 .orElse(start);
-    if (givenUp > log.terms().lastIndex()) {
-      throw new StorageException(
-          "the log of %s ends with entry %d".formatted(disk, log.terms().lastIndex()),
-          "'raftctl log dump' shows its entries");
-    }
+
     if (givenUp != 0 && givenUp <= oldest) {
       throw new StorageException(
           "the oldest state of %s is that after entry %d".formatted(disk, oldest), ADVICE);

@@ -145,7 +145,7 @@ class RevisionCommandsTest {
     assertThat(run("get h --revision " + first))
         .isEqualTo(no("the revision was compacted; read a newer revision"));
     assertThat(run("compact " + first))
-        .isEqualTo(no("revision " + first + " was compacted; choose a newer one"));
+        .isEqualTo(no("revision " + first + " was compacted; there is nothing left to do"));
     assertThat(run("compact 99999"))
         .isEqualTo(no("revision 99999 does not exist yet; choose an earlier one"));
   }

@@ -222,8 +222,8 @@ class ScriptedPageBrowserTest {
       browser.open("http://127.0.0.1:" + port.port() + "/");
       browser.awaitText("#sentence", "writes work");
       browser.run(
-          "window.sent = []; window.fetch = () =>"
-              + " new Promise((answer, fail) => sent.push({answer, fail}))");
+          "window.sent = []; window.fetch = path =>"
+              + " new Promise((answer, fail) => path === '/' && sent.push({answer, fail}))");
       for (boolean hidden : new boolean[] {true, false, true, false}) {
         setHidden(browser, hidden);
       }

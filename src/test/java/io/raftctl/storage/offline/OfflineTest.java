@@ -233,7 +233,7 @@ final class OfflineTest {
     try (Survivor earlier = Survivor.open(disk, 20)) {
       assertThat(earlier.last().index()).isEqualTo(19);
     }
-    assertThatThrownBy(() -> Survivor.open(disk, 99)).hasMessageContaining("ends with entry");
+    assertThatThrownBy(() -> Survivor.open(disk, 99)).hasMessageContaining("has no entry 99");
     rot(new EntryId(2, 23));
     rot(new EntryId(3, 29));
     for (long other : new long[] {1, 22, 24, 29, 31}) {
