@@ -336,10 +336,10 @@ final class RouteExchange {
     HttpResponse head =
         new DefaultHttpResponse(
             HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
-    if (response.status() != HttpResponseStatus.NO_CONTENT.code()
-        && response.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
+    if (response.status() != HttpResponseStatus.NO_CONTENT.code()) {
       head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
-      if (response.stream() == null) {
+      if (response.stream() == null
+          && response.status() != HttpResponseStatus.NOT_MODIFIED.code()) {
         head.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
       }
     }
