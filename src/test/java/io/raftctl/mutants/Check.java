@@ -20,6 +20,7 @@ record Check(String name, List<String> tests, long seeds) {
 
   private static final String RAFT = "io/raftctl/raft";
   private static final String STORAGE = "io/raftctl/storage";
+  private static final String ADMIN = "io/raftctl/service/admin";
   private static final Path TESTS = Path.of("src/test/java");
 
   /// The checks that may catch the mutant, the simulator last. Tests of a layer are included only
@@ -31,6 +32,12 @@ record Check(String name, List<String> tests, long seeds) {
     }
     if (mutant.isIn(STORAGE)) {
       all.addAll(ofTheStorage(root));
+    }
+    if (mutant.isIn(ADMIN)) {
+      // It simulates hours, which is longer than any seed runs.
+      all.add(
+          new Check(
+              "scripted simulation", List.of("io.raftctl.lab.simulation.TokenExpiryTest"), 0));
     }
     SortedSet<String> layers = new TreeSet<>();
     mutant.edits().forEach(edit -> layers.add(layer(edit.file())));
