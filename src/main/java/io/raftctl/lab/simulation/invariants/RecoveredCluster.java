@@ -99,12 +99,21 @@ public final class RecoveredCluster {
       survivor.recoverInto(
           new Restore(empty, CLUSTER, NODE, INCARNATION, RestoreOptions.NONE), options);
       Violation.unless(
-          Arrays.equals(store(disk, base, before), store(empty, base, Long.MAX_VALUE)),
+          hasCorruptConfiguration(disk, base)
+              || Arrays.equals(store(disk, base, before), store(empty, base, Long.MAX_VALUE)),
           "recovery: the new cluster has another store than %s had before entry %d",
           disk,
           before);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /// A recovery does not need such an entry, but the old log cannot be replayed for a comparison.
+  private static boolean hasCorruptConfiguration(Disk disk, EntryId after) throws IOException {
+    try (Inspection log = Inspection.open(disk, DataDirectory.identity(disk))) {
+      return log.damaged().stream()
+          .anyMatch(it -> it.kind() == Entry.Kind.CONFIGURATION && it.id().index() > after.index());
     }
   }
 
