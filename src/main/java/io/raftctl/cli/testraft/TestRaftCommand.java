@@ -1,8 +1,6 @@
 package io.raftctl.cli.testraft;
 
-import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
-import io.raftctl.api.file.AtExit;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -18,21 +16,40 @@ import io.raftctl.lab.testraft.wire.FieldNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `test-raft`: tests a Raft that the user has written.
 public final class TestRaftCommand extends Subcommand {
   private static final int NODES = 5;
-  private static final int WRITE_SECONDS_MAX = 10;
 
   private final TestedProgramOptions program = new TestedProgramOptions(syntax);
   private final OptionSpec stage =
       choice("--stage", "STAGE", Stage.values(), "Run only this stage.");
+  private final OptionSpec situation =
+      syntax.option("--situation", "NAME", "Run only this situation, as a finding names it.");
+  private final OptionSpec require =
+      syntax.parsed(
+          "--require",
+          "STAGE,...",
+          "Pass only if these stages, or all, are fully checked; course: the lab's limits too.",
+          TestRaftCommand::parseRequired);
+  private final OptionSpec keepGoing =
+      syntax.flag("--keep-going", "Go on after a finding, and list all of them by danger.");
+  private final OptionSpec runs =
+      syntax.parsed(
+          "--runs",
+          "N",
+          "Repeat the run, and count each finding (default: 1).",
+          text ->
+              (int)
+                  Options.wholeNumber(
+                      text, 1, 1000, "'" + text + "' is not a number from 1 to 1000"));
   private final OptionSpec nodes =
       syntax.parsed(
           "-n,--nodes",
@@ -53,6 +70,15 @@ public final class TestRaftCommand extends Subcommand {
   private final OptionSpec open = syntax.flag("--open", "Open the HTML report in a browser.");
   private final OptionSpec starter =
       choice("--new", "LANGUAGE", Starter.values(), "Write a starter file: python, java or go.");
+
+  private static List<String> parseRequired(String text) {
+    String[] words =
+        Stream.concat(
+                Named.words(Stage.values()).stream(),
+                Stream.of(TrialSeries.ALL, TrialSeries.COURSE))
+            .toArray(String[]::new);
+    return Stream.of(text.split(",", -1)).map(word -> Options.oneOf(word.strip(), words)).toList();
+  }
 
   private OptionSpec choice(String name, String label, Named[] all, String help) {
     List<String> words = Named.words(all);
@@ -96,45 +122,46 @@ public final class TestRaftCommand extends Subcommand {
   }
 
   private ExitCode test(Report report) throws IOException, InterruptedException {
-    Path directory = report.console().directory();
     FieldNames fields = fieldNames(report);
-    PageFile file = PageFile.of(directory, page);
-    Path folder = newFolder(directory);
-    int count = Options.valueOr(nodes, NODES);
-    Programs programs = program.open(count, folder, report.console());
-    long chosen = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
-    Stage only = stage.getValue();
-    // A signal ends this process only after the messages are written.
-    CompletableFuture<Void> written = new CompletableFuture<>();
-    AtExit atExit =
-        new AtExit(
-            "keep-messages",
-            () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
-    var _ = atExit.set();
-    try {
-
-      Trial trial = new Trial(new Network(count, programs, fields), chosen);
-      TrialReport output = new TrialReport(report, trial, folder);
-      try (programs) {
-        if (only == null) {
-          trial.runAll(output);
-        } else {
-          trial.run(List.of(only), output);
-        }
-      } catch (ClusterException e) {
-        return report.finish(output.fail(e.problem()), output::writeMessages);
-      } finally {
-        report.console().showProgress("");
-      }
-      return report.finish(output.print(), () -> writeFiles(output, file));
-    } finally {
-      written.complete(null);
-      var _ = atExit.unset();
-    }
+    PageFile file = PageFile.of(report.console().directory(), page);
+    TrialSeries series = new TrialSeries(Options.valueOr(require, List.of()), rerunArguments());
+    TrialRunner runner =
+        new TrialRunner(
+            chosen -> newTrial(chosen, fields, report),
+            new TrialRunner.Selection(
+                stage.getValue(), situation.getValue(), Options.isSet(keepGoing)),
+            series);
+    long first = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
+    int count = Options.valueOr(runs, 1);
+    TrialReport worst = runner.run(first, count);
+    ExitCode verdict = worst.conclude(series, count > 1 || Options.isSet(keepGoing));
+    return report.finish(
+        verdict == ExitCode.DONE ? runner.writeFailure() : verdict, () -> writePage(worst, file));
   }
 
-  private void writeFiles(TrialReport output, @Nullable PageFile given) throws IOException {
-    output.writeMessages();
+  private TrialRunner.Prepared newTrial(long chosenSeed, FieldNames fields, Report report)
+      throws IOException, InterruptedException {
+    Path folder = newFolder(report.console().directory());
+    int count = Options.valueOr(nodes, NODES);
+    Programs programs = program.open(count, folder, report.console());
+    Trial trial = new Trial(new Network(count, programs, fields), chosenSeed);
+    return new TrialRunner.Prepared(programs, new TrialReport(report, trial, folder));
+  }
+
+  private String rerunArguments() {
+    List<String> words = new ArrayList<>();
+    for (OptionSpec option : List.of(nodes, names)) {
+      option
+          .originalStringValues()
+          .forEach(value -> words.addAll(List.of(option.longestName(), value)));
+    }
+    words.addAll(program.arguments());
+    return words.stream()
+        .map(word -> word.matches("[\\w./:=,@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" "));
+  }
+
+  private void writePage(TrialReport output, @Nullable PageFile given) throws IOException {
     if (given != null || Options.isSet(open)) {
       PageFile file = given == null ? PageFile.at(output.folder().resolve("run.html")) : given;
       file.writeHtml(output.html());

@@ -16,11 +16,14 @@ import io.raftctl.lab.testraft.network.Programs;
 import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -59,6 +62,22 @@ final class TestedProgramOptions {
             "--config",
             "FILE",
             "With --grpc: give each node this file, with placeholders filled in.");
+  }
+
+  /// The arguments that name the same program again.
+  List<String> arguments() {
+    List<String> words = new ArrayList<>();
+    Stream.of(durable, race).filter(Options::isSet).forEach(flag -> words.add(flag.longestName()));
+    for (OptionSpec option : List.of(lab, grpc, call, config)) {
+      option
+          .originalStringValues()
+          .forEach(value -> words.addAll(List.of(option.longestName(), value)));
+    }
+    if (!command.words().isEmpty()) {
+      words.add("--");
+      words.addAll(command.words());
+    }
+    return words;
   }
 
   /// The number of programs that the options name.

@@ -1,6 +1,7 @@
 package io.raftctl.cli.testraft;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
@@ -10,7 +11,7 @@ import io.raftctl.lab.testraft.Trial;
 import io.raftctl.lab.testraft.TrialEvents;
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
-import io.raftctl.lab.testraft.network.Feature;
+import io.raftctl.lab.testraft.network.LogLines;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import io.raftctl.lab.testraft.wire.UnknownFields;
@@ -19,11 +20,14 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Prints a run of `test-raft` as text or as one JSON object, and writes its files.
 final class TrialReport implements Trial.Listener {
@@ -32,6 +36,8 @@ final class TrialReport implements Trial.Listener {
   /// A piece of text that ends at a blank, and fits 80 columns beside a label unless it is one
   /// word.
   private static final Pattern ROW = Pattern.compile("\\S.{0,66}(?= |$)|\\S+");
+
+  private static final int LOG_LINES_MAX = 4;
 
   private final Report report;
   private final Trial trial;
@@ -81,7 +87,9 @@ final class TrialReport implements Trial.Listener {
   public void ended(Trial.Outcome outcome) {
     String name = outcome.stage().word();
     String count =
-        outcome.reached().size() + " of " + (outcome.reached().size() + outcome.missed().size());
+        outcome.reached().size()
+            + " of "
+            + (outcome.reached().size() + outcome.missed().size() + outcome.omitted().size());
     if (outcome.result() == Trial.Result.FAIL) {
       say(name, "fail during " + trial.situation());
     } else if (outcome.result() != Trial.Result.SKIPPED) {
@@ -90,7 +98,7 @@ final class TrialReport implements Trial.Listener {
           "%s: %s situations in %.0f s"
               .formatted(outcome.result().word(), count, outcome.micros() / 1e6));
     } else if (!trial.hasEnded()) {
-      say(name, "skipped: " + skipReason(outcome.stage()));
+      say(name, "skipped: " + TrialSeries.skipReason(trial, outcome.stage()));
     }
     Map<String, String> byReason = new LinkedHashMap<>();
     outcome
@@ -99,41 +107,97 @@ final class TrialReport implements Trial.Listener {
     byReason.forEach((reason, titles) -> say("", "not reached, because " + reason + ": " + titles));
   }
 
-  private String skipReason(Trial.Stage stage) {
-    return stage
-        .missing(trial.network()::has)
-        .map(feature -> feature == Feature.WRITES ? "it needs --call" : "it needs --durable")
-        .orElse("Snapshot does not compact the log yet");
+  /// Says how to find and repeat a run that an error has ended early.
+  ClusterException interruptedBy(Problem problem) {
+    return new ClusterException(
+        problem.orHint(
+            "its messages are in %s, and its seed was %d".formatted(folder, trial.seed())));
   }
 
-  /// Reports an error that has ended the run early, and says how to find and repeat the run.
-  ExitCode fail(Problem problem) {
-    report.console().showProgress("");
-    String hint = "its messages are in %s, and its seed was %d".formatted(folder, trial.seed());
-    return report.fail(problem.orHint(hint));
+  Trial trial() {
+    return trial;
   }
 
-  /// Prints the verdict, and returns its exit code.
-  ExitCode print() {
-    if (report.json()) {
-      report.line(json());
-    }
+  /// Prints the result of this trial.
+  void print(TrialSeries series) {
     Finding finding = trial.finding();
     if (finding != null && finding.rule() == Requirement.PROTOCOL) {
       Path log = folder.resolve(finding.node() + ".log");
       report.warn(finding.rule().word(), finding.getMessage() + " (see " + log + ")");
-      return trial.hasStarted() ? ExitCode.NEGATIVE : ExitCode.UNAVAILABLE;
+      if (!trial.hasStarted()) {
+        return;
+      }
+    } else {
+      say("", "");
+      trial.network().dialect().inferredNames().forEach(line -> say("inferred", line));
+      (finding == null ? namesAdvice() : facts())
+          .forEach(fact -> say(fact.getFirst(), fact.getLast()));
+      unusedNames().forEach(line -> say("unused", "no message had this name of --names: " + line));
     }
-    say("", "");
-    facts().forEach(fact -> say(fact.getFirst(), fact.getLast()));
-    unusedNames().forEach(line -> say("unused", "no message had this name of --names: " + line));
+    if (finding != null) {
+      sayInOneLine("rerun", series.rerun(trial.found().getLast(), trial.seed()));
+    }
     say("seed", trial.seed() + " (--seed repeats the faults)");
     say("logs", folder.toString());
-    return switch (trial.verdict()) {
+  }
+
+  /// Prints the verdict of the command, with this trial as its example, and returns its exit code.
+  ///
+  /// @param listsAll whether to repeat the findings that have ended trials
+  ExitCode conclude(TrialSeries series, boolean listsAll) {
+    if (report.json()) {
+      JsonObject json = json();
+      series.addTo(json);
+      report.line(json);
+    }
+    for (TrialSeries.Entry entry : series.ranked()) {
+      if (listsAll || entry.first().isWarning()) {
+        printEntry(entry, series.runs());
+      }
+    }
+    if (trial.finding() == null) {
+      long warnings = series.ranked().size();
+      String gaps =
+          series.notChecked().isEmpty()
+              ? ""
+              : " Not checked: " + String.join("; ", series.notChecked()) + ".";
+      say("", "");
+      sayInOneLine(
+          series.verdict().word(),
+          "No rule was broken in the situations reached"
+              + (warnings == 0
+                  ? "."
+                  : warnings == 1
+                      ? ", but there is a warning."
+                      : ", but there are " + warnings + " warnings.")
+              + gaps);
+    }
+    return switch (series.verdict()) {
       case PASS -> ExitCode.DONE;
-      case FAIL -> ExitCode.NEGATIVE;
+      case FAIL -> trial.hasStarted() ? ExitCode.NEGATIVE : ExitCode.UNAVAILABLE;
       case UNDECIDED, SKIPPED -> ExitCode.INDETERMINATE;
     };
+  }
+
+  private void printEntry(TrialSeries.Entry entry, int runs) {
+    Finding finding = entry.finding();
+    String severity =
+        finding.rule() == Requirement.COURSE_LIMIT
+            ? "legal Raft, but likely to fail the course"
+            : finding.severity().word().replace('-', ' ');
+    String frequency = runs == 1 ? "" : ", in %d of %d runs".formatted(entry.runs().size(), runs);
+    say("", "");
+    say(
+        entry.first().isWarning() ? "warning" : "fail",
+        "%s (%s%s): %s."
+            .formatted(finding.rule().word(), severity, frequency, finding.getMessage()));
+    sayInOneLine("rerun", entry.rerun());
+  }
+
+  private void sayInOneLine(String label, String text) {
+    if (!report.json()) {
+      report.line(LABEL.formatted(label) + text);
+    }
   }
 
   /// The program's own messages with unknown fields, and the lines for `--names` that may fit them.
@@ -171,6 +235,7 @@ final class TrialReport implements Trial.Listener {
     if (finding == null) {
       facts.add(List.of(trial.verdict().word(), "No rule was broken in the situations reached."));
       trial.uncheckedRules().all().forEach(rule -> facts.add(List.of("not checked", rule)));
+      trial.found().forEach(it -> facts.add(List.of("warning", it.finding().getMessage() + ".")));
       facts.addAll(namesAdvice());
       return facts;
     }
@@ -185,13 +250,44 @@ final class TrialReport implements Trial.Listener {
     if (rule != null) {
       facts.add(
           List.of("rule", finding.rule().word() + " (" + rule.section() + "): " + rule.text()));
-      facts.add(List.of("at risk", rule.property()));
-      finding
-          .proof()
-          .forEach(step -> facts.add(List.of("  " + Step.seconds(step.micros()), "" + step)));
+      boolean isHarmless = finding.severity() == Finding.Severity.DEPARTS_FROM_THE_PAPER;
+      facts.add(
+          List.of(
+              "at risk",
+              isHarmless
+                  ? "Nothing by itself, but it departs from the paper. --keep-going looks for"
+                      + " worse."
+                  : rule.property()));
+      timeline(finding.proof(), Step::toString, lastLogLines(finding))
+          .forEach(row -> facts.add(List.of("  " + Step.seconds(row.getKey()), row.getValue())));
       facts.add(List.of("lesson", "raftctl learn " + rule.lesson()));
     }
     return facts;
+  }
+
+  /// The last lines that the guilty node has logged during the proof.
+  private List<LogLines.Line> lastLogLines(Finding finding) {
+    long first = finding.proof().isEmpty() ? 0 : finding.proof().getFirst().micros();
+    long last = trial.findingMicros();
+    return trial.network().logLines().reversed().stream()
+        .filter(
+            line ->
+                line.node().equals(finding.node())
+                    && line.micros() >= first
+                    && line.micros() <= last)
+        .limit(LOG_LINES_MAX)
+        .toList()
+        .reversed();
+  }
+
+  /// Merges steps and lines of the logs by their times.
+  private static List<Map.Entry<Long, String>> timeline(
+      Collection<Step> steps, Function<Step, String> text, List<LogLines.Line> lines) {
+    return Stream.concat(
+            steps.stream().map(step -> Map.entry(step.micros(), text.apply(step))),
+            lines.stream().map(line -> Map.entry(line.micros(), line.toString())))
+        .sorted(Map.Entry.comparingByKey())
+        .toList();
   }
 
   private JsonObject json() {
@@ -211,6 +307,7 @@ final class TrialReport implements Trial.Listener {
     }
     json.and("recognized", types()).and("unchecked", trial.uncheckedRules().all());
     json.put("suggestedNames", guesses().stream().map(UnknownFields.Guess::line).toList());
+    json.put("inferredNames", trial.network().dialect().inferredNames());
     json.put("unusedNames", unusedNames());
     return json.and("seed", trial.seed()).and("logs", folder.toString());
   }
@@ -219,7 +316,8 @@ final class TrialReport implements Trial.Listener {
     return JsonData.of("name", stage.stage().word())
         .and("verdict", stage.result().word())
         .and("reached", stage.reached())
-        .and("missed", stage.missed());
+        .and("missed", stage.missed())
+        .and("omitted", stage.omitted());
   }
 
   /// The page of the run, which opens at the broken rule.
@@ -234,13 +332,14 @@ final class TrialReport implements Trial.Listener {
     return page.htmlWithVerdict(data.and("stop", trial.findingMicros()));
   }
 
-  /// Writes all steps. A message stands there as its node has printed it, and again when it
-  /// arrives.
+  /// Writes all steps, with the nodes' own log lines. A message stands there as its node has
+  /// printed it, and again when it arrives.
   void writeMessages() throws IOException {
     try (Writer file = Files.newBufferedWriter(folder.resolve("messages.log"))) {
-      for (Step step : trial.network().steps()) {
-        String text = step instanceof Packet packet ? "sent " + packet.line() : step.toString();
-        file.write(Step.seconds(step.micros()) + " " + text + "\n");
+      Function<Step, String> text =
+          step -> step instanceof Packet packet ? "sent " + packet.line() : step.toString();
+      for (var row : timeline(trial.network().steps(), text, trial.network().logLines())) {
+        file.write(Step.seconds(row.getKey()) + " " + row.getValue() + "\n");
       }
     }
   }

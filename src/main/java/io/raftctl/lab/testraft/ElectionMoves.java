@@ -32,10 +32,12 @@ final class ElectionMoves {
   }
 
   /// Cuts off a node until it asks for votes or pre-votes. Its requests have not arrived yet.
-  void timeOut(String candidate) {
+  ///
+  /// @return its first request
+  Packet timeOut(String candidate) {
     network.allowOnly(network.allowed().but(MessageMatcher.at(candidate)).but(CAMPAIGN));
     List<String> heldFollowers = schedule.allBut(candidate, cluster.leader());
-    schedule.expect(
+    return schedule.expect(
         CAMPAIGN.from(candidate), network.now(), heldFollowers, candidate + " did not time out");
   }
 

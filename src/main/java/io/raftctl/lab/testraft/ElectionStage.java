@@ -8,6 +8,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import java.util.HashSet;
 import java.util.List;
@@ -40,13 +41,21 @@ final class ElectionStage extends Schedule {
         new Situation("a split vote", 3, knowsVotes, this::splitVote),
         new Situation("three candidates in one term", 5, knowsVotes, this::threeCandidates),
         new Situation("a candidate with one vote too few", 3, knowsVotes, this::oneVoteTooFew),
-        new Situation("requests of an old term", 3, knowsVotes, this::oldRequests));
+        new Situation("requests of an old term", 3, knowsVotes, this::oldRequests),
+        new Situation("the results of GetState", 3, knowsVotes, new CourseLimits(this)::getState)
+            .needing(Feature.LAB),
+        new Situation("the number of heartbeats", 3, knowsVotes, new CourseLimits(this)::heartbeats)
+            .needing(Feature.LAB));
   }
 
   /// Leaves the network alone. A busy machine may cause an election, but not many in a row.
   ///
   /// Exposes missing heartbeats, and an election timer that heartbeats do not reset.
   private void stableLeader() {
+    if (network.lastHandlerFailure().isPresent()
+        && network.last(REPLY.answering(APPEND)).isEmpty()) {
+      throw new Finding(Requirement.HEARTBEATS, follower(), "no heartbeat has got a reply");
+    }
     for (int leaders = 0; leaders < ELECTIONS_IN_A_ROW; leaders++) {
       long ledTerm = cluster.term();
       if (!network.await(

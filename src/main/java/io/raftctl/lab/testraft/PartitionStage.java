@@ -9,8 +9,14 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.REPLY;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Requirement;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
+import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.lab.testraft.wire.Rpc;
+import io.raftctl.lab.testraft.wire.Step;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -31,6 +37,9 @@ final class PartitionStage extends Schedule {
   /// The old leader's entries that only one follower gets.
   private static final int FIGURE_8_ENTRIES = 2;
 
+  /// A candidate's requests of so many terms arrive one by one, three in each election timeout.
+  private static final int REFUSED_TERMS = 6;
+
   /// Whether an attempt has kept a new leader's entries from a majority. Some leaders step down
   /// then, so later attempts leave this step out.
   private boolean hasWithheld;
@@ -49,6 +58,11 @@ final class PartitionStage extends Schedule {
         new Situation("a heartbeat before a conflict", 3, knowsLogs, this::heartbeatBeforeConflict),
         new Situation("a candidate that lacks one entry", 3, knowsLogs, this::slightlyOlderLog),
         new Situation("Figure 8", 3, knowsLogs, this::figure8),
+        new Situation(
+            "a candidate that is refused again and again", 5, knowsLogs, this::refusedCandidate),
+        new Situation(
+                "the repair of many entries", 3, knowsLogs, new CourseLimits(this)::longRepair)
+            .needing(Feature.LAB),
         new Situation("random partitions", 2, true, clients::randomPartitions));
   }
 
@@ -67,6 +81,45 @@ final class PartitionStage extends Schedule {
   private void campaign(String candidate) {
     if (elections.favor(candidate, network.nodes(), CAMPAIGN_TIMEOUTS * cluster.timeoutMicros())) {
       clients.write(candidate, NEW_ENTRIES);
+    }
+  }
+
+  /// A node with an old log campaigns in term after term, and the followers get no other message.
+  ///
+  /// Warns of an election timer that a higher term resets although the vote is refused. With
+  /// PreVote, such a candidate never raises its term.
+  private void refusedCandidate() {
+    if (network.dialect().knows(Rpc.Kind.PRE_VOTE)) {
+      return;
+    }
+    network.allowOnly(ALL.but(MessageMatcher.at(follower())));
+    clients.write(leader(), 1);
+    MessageMatcher asks = VOTE.from(follower());
+    List<String> voters = allBut(leader(), follower());
+    require(
+        await(
+            voters,
+            REFUSED_TERMS * stepTimeoutMicros,
+            () -> !sent(asks.inTerm(term() + REFUSED_TERMS)).isEmpty()),
+        follower() + " did not campaign again");
+    network.allowOnly(NONE);
+    long since = network.now();
+    for (int later = 1; later <= REFUSED_TERMS; later++) {
+      repeat(asks.inTerm(term() + later));
+      if (network.await(
+          cluster.timeoutMicros() / 3,
+          () -> !Collections.disjoint(voters, network.senders(since, VOTE)))) {
+        return;
+      }
+    }
+    List<Packet> refusals =
+        network.sent(since, REPLY.but(YES).from(voters.getFirst()).answering(asks));
+    if (refusals.size() >= REFUSED_TERMS && cluster.ledTerm() == term()) {
+      String message =
+          ("no follower began an election in %s without a leader, while they refused %s in"
+                  + " %d terms: a refusal resets the election timer")
+              .formatted(Step.seconds(network.now() - since), follower(), REFUSED_TERMS);
+      cluster.warn(new Finding(Requirement.TIMER_RESET, voters.getFirst(), message).with(refusals));
     }
   }
 
@@ -182,7 +235,11 @@ final class PartitionStage extends Schedule {
     clients.propose(1); // An entry of its own that only the leader has commits nothing either.
     awaitRoundTrip();
     repeat(YES.answering(APPEND.inTerm(next)));
-    observe(List.of());
+    observe(allBut(leader(), follower()));
+    if (majority > 2) { // Nor does one that a single follower has.
+      release(own.to(followers().getLast()));
+      observe(allBut(leader(), follower()));
+    }
     cluster.settle();
     clients.ask(network.nodes(), "read");
   }

@@ -25,7 +25,11 @@ final class ReplicationStage extends Schedule {
         new Situation("an entry with one copy too few", 2, knowsLogs, this::oneCopyTooFew),
         new Situation("a follower that lags", 3, knowsLogs, this::laggingFollower),
         new Situation(
-            "a commit that the next leader does not know", 3, knowsLogs, this::unknownCommit));
+            "a commit that the next leader does not know", 3, knowsLogs, this::unknownCommit),
+        new Situation("a pause before applyCh", 1, true, this::pausedApply).needing(Feature.LAB),
+        new Situation(
+                "the number of messages and bytes", 2, knowsLogs, new CourseLimits(this)::traffic)
+            .needing(Feature.LAB));
   }
 
   /// Clients write, compare and read without any fault, first at the leader and then at all nodes.
@@ -77,5 +81,18 @@ final class ReplicationStage extends Schedule {
     elections.elect(holders.getFirst(), followers());
     clients.ask(holders.subList(0, 1), "read");
     clients.write(holders.getFirst(), 1);
+  }
+
+  /// A follower's next send on `applyCh` is delayed, while further entries are committed.
+  ///
+  /// Exposes commands that several goroutines send, so that one can overtake another.
+  private void pausedApply() {
+    long end = network.now() + pauseNextApply(follower());
+    for (int write = 0; write < 2; write++) {
+      clients.propose(1);
+      observe(List.of());
+    }
+    require(cluster.ledTerm() == term(), "the leader changed too early");
+    network.pass(end - network.now());
   }
 }

@@ -13,6 +13,10 @@ import java.util.Optional;
 
 /// Situations in which a node is killed right after a promise (Figure 2, State).
 final class RestartStage extends Schedule {
+  private static final int ELECTION_ATTEMPTS = 2;
+
+  private int electionsMissed;
+
   RestartStage(TestedCluster cluster) {
     super(cluster);
   }
@@ -21,6 +25,7 @@ final class RestartStage extends Schedule {
   List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
     return List.of(
         new Situation("a restart after a vote", 3, knowsVotes, this::afterVote),
+        new Situation("a restart after a won election", 3, knowsVotes, this::afterElection),
         new Situation("a restart after a confirmed entry", 2, knowsLogs, this::afterEntry),
         new Situation("a restart after a conflict", 3, knowsLogs, this::afterConflict),
         new Situation("a restart of all nodes", 1, true, this::allNodes),
@@ -39,6 +44,26 @@ final class RestartStage extends Schedule {
     network.allowOnly(NONE);
     restart(voter);
     elections.collectVote(rivals.getFirst(), voter);
+  }
+
+  /// A candidate wins, and is restarted before it gets a command. Then a rival of the same term
+  /// asks it.
+  ///
+  /// Exposes a candidate that does not save its new term and its own vote.
+  private void afterElection() {
+    List<String> rivals = elections.candidates(2);
+    String winner = rivals.getLast();
+    MessageMatcher asks = elections.requestsOf(winner);
+    release(asks.or(MessageMatcher.REPLY.answering(asks)));
+    boolean hasWon =
+        network.await(
+            cluster.timeoutMicros(), () -> winner.equals(network.judge().leaders().of(term() + 1)));
+    // Voters that stay loyal to their old leader for a while never allow this election.
+    require(hasWon || ++electionsMissed >= ELECTION_ATTEMPTS, "no candidate won");
+    network.allowOnly(NONE);
+    restart(List.of(winner));
+    repeat(elections.requestsOf(rivals.getFirst()).to(winner));
+    observe(List.of());
   }
 
   /// A follower confirms two entries and is restarted. It then gets no entries, so a refusal or its

@@ -7,12 +7,14 @@ import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.lab.testraft.wire.Step;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// Builds the situations of a stage by holding back and repeating packets. Each attempt begins with
 /// a settled cluster.
@@ -36,8 +38,9 @@ abstract class Schedule {
       return new Situation(title, nodesMin, isPossible, steps, List.of(feature));
     }
 
+    /// Whether it concerns this kind of program.
     boolean appliesTo(Network network) {
-      return nodesMin <= network.nodes().size() && needs.stream().allMatch(network::has);
+      return needs.stream().allMatch(network::has);
     }
   }
 
@@ -219,6 +222,25 @@ abstract class Schedule {
   /// Pauses long enough for a request and its reply, but too briefly for an election.
   final void awaitRoundTrip() {
     network.pass(cluster.heartbeatMicros() / 2);
+  }
+
+  /// Delays a node's next send on `applyCh` for several heartbeats, and returns that time.
+  final long pauseNextApply(String node) {
+    long micros = Math.min(3 * cluster.reactionMicros(), 2 * TestedCluster.SECOND);
+    network.lab().pauseNextApply(node, micros);
+    return micros;
+  }
+
+  /// The snapshots that nodes have used in this way since a time, the last one first.
+  final List<Step.Snapshot> snapshots(Step.Snapshot.Use use, long sinceMicros) {
+    return network.steps().reversed().stream()
+        .takeWhile(step -> step.micros() > sinceMicros)
+        .flatMap(
+            step ->
+                step instanceof Step.Snapshot it && it.use() == use
+                    ? Stream.of(it)
+                    : Stream.empty())
+        .toList();
   }
 
   final void restart(List<String> nodes) {

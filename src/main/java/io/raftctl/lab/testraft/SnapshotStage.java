@@ -11,6 +11,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.SNAPSHOT;
 
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
@@ -52,9 +53,17 @@ final class SnapshotStage extends Schedule {
 
   @Override
   List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
+    SnapshotEdges edges = new SnapshotEdges(this);
     return List.of(
         new Situation("a follower behind the snapshot", 3, knowsLogs, this::laggingFollower),
         new Situation("a late InstallSnapshot", 3, knowsLogs, this::lateSnapshot),
+        new Situation(
+            "a request from before the snapshot", 3, knowsLogs, edges::requestBeforeSnapshot),
+        new Situation(
+            "a conflict behind the snapshot", 3, knowsLogs, edges::conflictBehindSnapshot),
+        new Situation("a snapshot between two commands", 3, knowsLogs, this::snapshotWithinBatch),
+        new Situation("a snapshot beside commands on applyCh", 3, knowsLogs, this::racingSnapshot)
+            .needing(Feature.LAB),
         new Situation("a restart from a snapshot", 1, true, this::restartFromSnapshot),
         new Situation("random snapshots and faults", 3, true, this::randomSnapshots));
   }
@@ -133,12 +142,65 @@ final class SnapshotStage extends Schedule {
   /// The follower gets the last heartbeat again meanwhile, so that the term stays the same.
   private void compactLeader() {
     observe(List.of(follower()));
+    compact(leader(), List.of(follower()));
+  }
+
+  /// Lets a node take a snapshot after a new entry, and returns its index.
+  long compact(String node, List<String> heldFollowers) {
     long since = network.now();
-    network.requestSnapshot(leader());
-    clients.propose(1);
-    require(
-        await(List.of(follower()), stepTimeoutMicros, () -> takers(since).contains(leader())),
-        leader() + " took no snapshot");
+    network.requestSnapshot(node);
+    // Some programs save a snapshot only with the next entry.
+    for (long wait :
+        List.of(2 * cluster.reactionMicros(), stepTimeoutMicros / 2, stepTimeoutMicros / 2)) {
+      clients.propose(1);
+      if (await(heldFollowers, wait, () -> takers(since).contains(node))) {
+        return snapshots(Step.Snapshot.Use.TAKES, since).stream()
+            .filter(it -> it.node().equals(node))
+            .findFirst()
+            .orElseThrow()
+            .index();
+      }
+    }
+    throw new Missed(node + " took no snapshot");
+  }
+
+  /// A follower learns of several commits at once, and takes a snapshot after the first one.
+  ///
+  /// Exposes a lock that is held during a send on `applyCh`, and an applier whose entries are
+  /// compacted.
+  private void snapshotWithinBatch() {
+    observe(List.of());
+    network.allowOnly(ALL.but(ALL.to(follower())).but(CAMPAIGN));
+    clients.propose(MISSED_ENTRIES + 1);
+    observe(List.of(follower()));
+    network.requestSnapshot(follower());
+    network.allowOnly(ALL);
+    observe(List.of(follower()));
+  }
+
+  /// A follower gets a snapshot while its send of a command is delayed, and then the other way
+  /// round.
+  ///
+  /// Exposes snapshots and commands that different goroutines send on `applyCh`.
+  private void racingSnapshot() {
+    for (boolean isCommandFirst : List.of(true, false)) {
+      observe(List.of());
+      network.allowOnly(ALL.but(ALL.to(follower())).but(CAMPAIGN));
+      clients.propose(MISSED_ENTRIES);
+      observe(List.of(follower()));
+      Optional<Packet> commands = network.last(ENTRIES.to(follower()));
+      compact(cluster.leader(), List.of(follower()));
+      long pause = pauseNextApply(follower());
+      commands.filter(_ -> isCommandFirst).ifPresent(network::deliver);
+      awaitHandling();
+      network.allowOnly(ALL.but(CAMPAIGN));
+      clients.propose(1);
+      await(List.of(follower()), pause + cluster.reactionMicros(), () -> false);
+      cluster.settle();
+      if (cluster.leader().equals(follower())) {
+        return;
+      } // Its pause has caused an election.
+    }
   }
 
   /// The follower's confirmations are delayed, so the leader sends it a snapshot of entries that it
@@ -179,6 +241,14 @@ final class SnapshotStage extends Schedule {
     restart(network.nodes());
     cluster.settle();
     clients.ask(network.nodes(), "read");
+    if (network.lab().wrapsSnapshots()) {
+      cluster.warn(
+          new Finding(
+              Requirement.COURSE_LIMIT,
+              leader(),
+              "the stored bytes are not those given to Snapshot, which the tests since 2022"
+                  + " expect"));
+    }
   }
 
   /// Clients work while the nodes take snapshots at different indexes, and one node is cut off and
@@ -200,12 +270,8 @@ final class SnapshotStage extends Schedule {
 
   /// The nodes that have taken a snapshot since a time.
   private List<String> takers(long sinceMicros) {
-    return network.steps().reversed().stream()
-        .takeWhile(step -> step.micros() > sinceMicros)
-        .filter(
-            step ->
-                step instanceof Step.Snapshot snapshot && snapshot.use() == Step.Snapshot.Use.TAKES)
-        .map(step -> ((Step.Snapshot) step).node())
+    return snapshots(Step.Snapshot.Use.TAKES, sinceMicros).stream()
+        .map(Step.Snapshot::node)
         .toList();
   }
 }

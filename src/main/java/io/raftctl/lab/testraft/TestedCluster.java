@@ -8,6 +8,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.NONE;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.OTHER;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 
+import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.network.Call;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
@@ -71,6 +72,7 @@ public final class TestedCluster {
 
   private long heartbeatMicros = SECOND / 10;
   private boolean isMeasured;
+  private final List<Finding> warnings = new ArrayList<>();
 
   /// False in the first stage, because a program may not handle clients yet.
   private boolean hasClients;
@@ -89,6 +91,17 @@ public final class TestedCluster {
 
   public boolean isMeasured() {
     return isMeasured;
+  }
+
+  /// Notes a problem that does not end the run.
+  void warn(Finding warning) {
+    warnings.add(warning);
+  }
+
+  List<Finding> takeWarnings() {
+    List<Finding> taken = List.copyOf(warnings);
+    warnings.clear();
+    return taken;
   }
 
   boolean hasClients() {
@@ -147,6 +160,9 @@ public final class TestedCluster {
     boolean hasLeader = awaitFirstLeader();
     network.pass(FIRST_MESSAGES_MICROS);
     network.dialect().endFirstElection();
+    if (hasLeader) {
+      new FieldProbes(this).probeElections();
+    }
     network.judgeAgain(false);
     if (!hasLeader) {
       throw new Diagnosis(this, network, 0).finding();
@@ -216,6 +232,7 @@ public final class TestedCluster {
       settle();
       settle();
       network.pass(FIRST_COMMIT_HEARTBEATS * heartbeatMicros);
+      new FieldProbes(this).probeLogs();
     } finally {
       network.judgeAgain(true); // A broken rule replaces the lack of progress that follows from it.
     }
@@ -303,7 +320,7 @@ public final class TestedCluster {
     return left;
   }
 
-  private boolean tryWrite() {
+  boolean tryWrite() {
     long term = term();
     long pause = network.now() + timeoutMicros / 2;
     List<String> asked = followsElections() ? List.of(leader()) : network.nodes();

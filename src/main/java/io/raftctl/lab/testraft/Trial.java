@@ -51,8 +51,21 @@ public final class Trial {
 
   /// @param reached the titles of the situations that were built
   /// @param missed the reason for each other situation that was tried, by its title
+  /// @param omitted the situations that need more nodes
   public record Outcome(
-      Stage stage, Result result, long micros, List<String> reached, Map<String, String> missed) {}
+      Stage stage,
+      Result result,
+      long micros,
+      List<String> reached,
+      Map<String, String> missed,
+      List<String> omitted) {}
+
+  /// A finding with the place at which it was made.
+  ///
+  /// @param situation null if it was made before the first situation of the stage
+  /// @param isWarning whether the run went on, and may pass
+  public record Found(
+      Finding finding, Stage stage, @Nullable String situation, boolean isWarning) {}
 
   /// Follows a run.
   public interface Listener {
@@ -70,11 +83,21 @@ public final class Trial {
   private static final long MICROS_AFTER_MISS = 140 * TestedCluster.SECOND;
   private static final int TIMEOUTS_AFTER_MISS = 100;
 
+  private static final List<Requirement> RELYING_ON_REFUSALS =
+      List.of(
+          Requirement.MAJORITY_COMMIT,
+          Requirement.OWN_TERM_COMMIT,
+          Requirement.TRUNCATE_AT_CONFLICT,
+          Requirement.STORED_LOG,
+          Requirement.LOG_REPAIR);
+
   private final Network network;
   private final TestedCluster cluster;
   private final long seed;
   private final List<Outcome> outcomes = new ArrayList<>();
   private @Nullable Finding finding;
+  private final List<Found> found = new ArrayList<>();
+  private Predicate<String> isSelected = _ -> true;
 
   /// The title of the last situation, and whether all nodes have answered `init`.
   private String situation = "the start";
@@ -113,6 +136,24 @@ public final class Trial {
     return finding;
   }
 
+  /// The warnings, and the finding that has ended the run.
+  public List<Found> found() {
+    return Collections.unmodifiableList(found);
+  }
+
+  /// Leaves out the situations with other titles.
+  public void select(Predicate<String> titles) {
+    isSelected = titles;
+  }
+
+  /// The titles of a stage's situations for this kind of program.
+  public List<String> titles(Stage stage) {
+    return schedule(stage).situations(true, true).stream()
+        .filter(it -> it.appliesTo(network))
+        .map(Schedule.Situation::title)
+        .toList();
+  }
+
   public String situation() {
     return situation;
   }
@@ -125,10 +166,15 @@ public final class Trial {
     return new UncheckedRules(cluster);
   }
 
-  /// Runs all stages. `snapshots` is listed only for a program that takes them on request.
+  /// `snapshots` is listed only for a program that takes them on request.
+  public List<Stage> stages() {
+    return Stream.of(Stage.values())
+        .filter(stage -> stage != Stage.SNAPSHOTS || network.has(Feature.SNAPSHOTS))
+        .toList();
+  }
+
   public void runAll(Listener listener) throws InterruptedException {
-    Predicate<Stage> isListed = stage -> stage != Stage.SNAPSHOTS || network.has(Feature.SNAPSHOTS);
-    run(Stream.of(Stage.values()).filter(isListed).toList(), listener);
+    run(stages(), listener);
   }
 
   public void run(List<Stage> stages, Listener listener) throws InterruptedException {
@@ -140,22 +186,31 @@ public final class Trial {
   }
 
   private static Outcome skipped(Stage stage) {
-    return new Outcome(stage, Result.SKIPPED, 0, List.of(), Map.of());
+    return new Outcome(stage, Result.SKIPPED, 0, List.of(), Map.of(), List.of());
   }
 
   private Outcome run(Stage stage, Listener listener) throws InterruptedException {
     long begin = network.now();
     List<String> reached = new ArrayList<>();
     Map<String, String> missed = new LinkedHashMap<>();
+    List<String> omitted = new ArrayList<>();
     try {
       Schedule schedule = prepare(stage, listener);
       if (!schedule.isImplemented()) {
         return skipped(stage);
       }
       for (var each : schedule.situations(cluster.followsElections(), cluster.followsLogs())) {
-        if (each.appliesTo(network) && !hasEnded()) {
+        if (!each.appliesTo(network) || !isSelected.test(each.title()) || hasEnded()) {
+          continue;
+        }
+        if (each.nodesMin() > network.nodes().size()) {
+          omitted.add(each.title());
+        } else {
           announce(stage, each.title(), listener);
           build(schedule, each, reached, missed);
+          cluster
+              .takeWarnings()
+              .forEach(warning -> found.add(new Found(warning, stage, situation, true)));
         }
       }
       network.dialect().ambiguity().ifPresent(reason -> endUndecided(reason, missed));
@@ -164,9 +219,13 @@ public final class Trial {
           .ifPresentOrElse(
               reason -> endUndecided(reason, missed), () -> finding = explained(broken));
     }
+    if (finding != null) {
+      found.add(
+          new Found(finding, stage, titles(stage).contains(situation) ? situation : null, false));
+    }
     Result result =
         finding != null ? Result.FAIL : missed.isEmpty() ? Result.PASS : Result.UNDECIDED;
-    return new Outcome(stage, result, network.now() - begin, reached, missed);
+    return new Outcome(stage, result, network.now() - begin, reached, missed, omitted);
   }
 
   private void build(
@@ -202,6 +261,10 @@ public final class Trial {
     }
     if (rule.isAboutProgress() && network.isOverloaded(situationMicros)) {
       return Optional.of("this machine is overloaded, so try again when it is idle");
+    }
+    if (network.dialect().hasUnclearStatus() && RELYING_ON_REFUSALS.contains(broken.rule())) {
+      return Optional.of(
+          "the status of a reply has many values, so name those that mean success with --names");
     }
     if (rule.isAboutProgress() && !network.has(Feature.ANSWERS)) {
       return doubtWithoutAnswers(broken).or(network.dialect()::ambiguity);
@@ -254,6 +317,10 @@ public final class Trial {
     if (stage == Stage.SNAPSHOTS) {
       announce(stage, "the first snapshots", listener);
     }
+    return schedule(stage);
+  }
+
+  private Schedule schedule(Stage stage) {
     return switch (stage) {
       case ELECTION -> new ElectionStage(cluster);
       case REPLICATION -> new ReplicationStage(cluster);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -148,14 +149,39 @@ public final class TrialEvents {
   private void appendEntries(Packet packet) {
     for (Position entry : packet.rpc().entries().stream().filter(appended::add).toList()) {
       Object json = network.dialect().entries(packet).get(packet.rpc().entries().indexOf(entry));
-      String command = Packet.excerpt(requests(json).findFirst().orElse(JsonWriter.string(json)));
+      String command = Packet.excerpt(requests(json).findFirst().orElse(payload(json)));
       JsonData event = JsonData.of("node", packet.from()).and("what", "appends");
       emit(event.and("index", index(entry)).and("term", entry.term()).and("command", command));
     }
   }
 
+  /// The texts of an entry, without the names and numbers with which all entries begin.
+  private static String payload(Object entry) {
+    if (!(entry instanceof JsonObject json)) {
+      return JsonWriter.string(entry);
+    }
+    String texts =
+        json.values().stream()
+            .map(
+                value ->
+                    value instanceof String text
+                        ? text
+                        : value instanceof Map || value instanceof List ? payload(value) : "")
+            .collect(Collectors.joining(" "))
+            .strip();
+    return texts.isEmpty() ? "(no text)" : texts;
+  }
+
   /// The requests of clients inside an entry. The page has a short form for `put`.
   private static Stream<String> requests(Object value) {
+    if (value instanceof String text
+        && text.matches("\\w+ key=\\d+ value=.*")) { // From the lab's adapter.
+      return Stream.of(
+          text.replaceFirst(" from=.*", "")
+              .replaceFirst(" key=(.*) value=", " k$1 ")
+              .replaceFirst("^write", "put")
+              .replaceFirst("^read (.*) 0", "get $1"));
+    }
     JsonObject json = value instanceof JsonObject object ? object : new JsonObject();
     return json.has("type") && json.has("key")
         ? Stream.of(Call.text(json).replaceFirst("^write key=(.*) value=", "put k$1 "))

@@ -41,6 +41,9 @@ final class UnreliableStage extends Schedule {
   /// The longest delay of a very late packet, in election timeouts.
   private static final int LATE_TIMEOUTS = 2;
 
+  /// A call stays open for so many election timeouts, which is enough for two more terms.
+  private static final int OLD_CALL_TIMEOUTS = 12;
+
   private static final int LATE_VOTE_ATTEMPTS = 3;
 
   /// The attempts in which the candidate's calls have ended before the late votes arrived.
@@ -122,8 +125,13 @@ final class UnreliableStage extends Schedule {
   /// Exposes a leader that ignores a reply's term, or keeps `matchIndex` from its earlier term.
   private void oldConfirmation() {
     network.allowOnly(ALL.from(leader()).to(follower()));
-    clients.confirm(REPLACED_ENTRIES);
-    observe(followers());
+    network.lab().extendCalls(leader(), follower(), OLD_CALL_TIMEOUTS * cluster.timeoutMicros());
+    try {
+      clients.confirm(REPLACED_ENTRIES);
+      observe(followers());
+    } finally {
+      network.lab().extendCalls(leader(), follower(), 0);
+    }
     List<Packet> replies = sent(YES.from(follower()));
     if (replies.size() > 1) {
       network.deliver(replies.getLast()); // The next term must not begin with this matchIndex.

@@ -256,6 +256,40 @@ class LabEndToEndTest {
     assertThat(run.out()).contains("restarts     pass", "snapshots    skipped: Snapshot does not");
   }
 
+  private void editLab(String old, String replacement) throws IOException {
+    String raft = Files.readString(folder.resolve("my lab/src/raft/raft.go"));
+    assertThat(raft).contains(old);
+    write("raft/raft.go", raft.replace(old, replacement));
+  }
+
+  @Test
+  void wrongIndexFromStartIsNamedBesideTheNodesOwnLines() throws Exception {
+    writeLab("../", "Save", "");
+    editLab("return len(rf.log), 1", "return len(rf.log) + 1, 1");
+    JsonObject result = Json.object(run("-n 1 -o json").out());
+    assertThat(result).containsEntry("rule", "lab-contract");
+    assertThat(folder.resolve(result.getString("logs")).resolve("messages.log"))
+        .content()
+        .containsPattern("[0-9] s n0 logs: start write");
+  }
+
+  @Test
+  void snapshotMayBeWrappedAndSavedLater() throws Exception {
+    writeLab("../", "Save", "");
+    editLab("rf.save(data)", "rf.snapshot = append([]byte(\"v1:\"), data...)");
+    ProcessRun run = run("-n 1 --stage snapshots");
+    run.assertExit(0);
+    assertThat(run.out()).contains("snapshots    pass", "course-limit");
+  }
+
+  @Test
+  void sendsFromSeveralGoroutinesAreFoundByAPause() throws Exception {
+    writeLab("../", "Save", "go func(index int) {");
+    editLab("CommandIndex: len(rf.log)}", "CommandIndex: index} }(len(rf.log))");
+    assertThat(Json.object(run("-n 1 --situation a-pause-before-applych -o json").out()))
+        .containsEntry("rule", "apply-order");
+  }
+
   @Test
   void rpcsAreJudged() throws Exception {
     writeLab("../", "Save", "");
@@ -270,7 +304,7 @@ class LabEndToEndTest {
           """
           rf.log = append(rf.log, "") | 1 | applied index 2 first
           _ = rf.log[len(rf.log)]     | 1 | index out of range .* at /.*my lab/src/raft/raft.go:45;
-          rf.lock.Lock()              | 1 | deadlock: Start has not returned
+          rf.lock.Lock()              | 1 | deadlock: Start has not .* raft.go:45 waits for a lock
           missing()                   | 3 | not compile: /.*my lab/src/raft/raft.go:45:.*missing
           """)
   void bugIsNamedWithItsPlace(String bug, int exit, String expected) throws Exception {

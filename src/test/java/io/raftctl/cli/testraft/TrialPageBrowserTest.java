@@ -46,6 +46,9 @@ class TrialPageBrowserTest {
           .asString()
           .startsWith("Node " + found.node())
           .endsWith("has broken the rule");
+      assertThat(browser.run("return getComputedStyle(document.querySelector('.guilty')).outline"))
+          .asString()
+          .contains("rgb(179, 38, 30)", "solid");
       assertThat(browser.consoleWarnings()).isEmpty();
     }
     assertThat(html).contains("This step breaks the rule own-term-commit: ");

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TrialTest {
   @ParameterizedTest
   @EnumSource
-  void bugIsNamedInNineOfTenRuns(Bug bug) throws InterruptedException {
+  void bugIsNamedInEachRun(Bug bug) throws InterruptedException {
     assertNamed(bug, bug.planted());
   }
 
@@ -65,9 +65,7 @@ class TrialTest {
       rules.add(finding == null ? "none" : finding.rule().word());
     }
 
-    assertThat(Collections.frequency(rules, bug.rule))
-        .as("%s", rules)
-        .isGreaterThanOrEqualTo(runs - runs / 10);
+    assertThat(Collections.frequency(rules, bug.rule)).as("%s", rules).isEqualTo(runs);
   }
 
   /// Each seed has other traits, and from 1 to 9 nodes.
@@ -87,7 +85,8 @@ class TrialTest {
 
   private static Set<Trait> traits(int seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    Set<Trait> traits = EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES, Trait.ACCEPTED));
+    Set<Trait> traits =
+        EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES, Trait.OWN_FIELDS, Trait.ACCEPTED));
     traits.removeIf(_ -> random.nextInt(3) > 0);
     if (traits.contains(Trait.LAZY)) {
       traits.remove(Trait.ONE_ENTRY_AT_A_TIME); // Both together are slower than the clients.
@@ -288,6 +287,74 @@ class TrialTest {
     trial.run(List.of(Stage.PARTITIONS), new Trial.Listener() {});
 
     assertThat(trial.finding().rule()).isEqualTo(Requirement.OWN_TERM_COMMIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void fieldsAreInferredFromTheirBehaviour(int seed) throws InterruptedException {
+    Trial trial = only("Figure 8", Set.of(Trait.OWN_FIELDS, Bug.COMMITS_OLD_TERM), "", seed);
+    List<String> lines = trial.network().dialect().inferredNames();
+    assertThat(lines)
+        .containsExactlyInAnyOrder(
+            "entries = seirtne",
+            "voteGranted = detnarg_etov",
+            "success = sseccus == fine",
+            "prevLogIndex = xedni_gol_verp",
+            "prevLogTerm = mret_gol_verp",
+            "leaderCommit = timmoc_redael",
+            "lastLogTerm = mret_gol_tsal",
+            "lastLogIndex = xedni_gol_tsal");
+    assertThat(trial.finding().rule()).isEqualTo(Requirement.OWN_TERM_COMMIT);
+
+    Trial named = only("Figure 8", Set.of(Trait.OWN_FIELDS), String.join("\n", lines), seed);
+    assertThat(named.verdict()).isEqualTo(Result.PASS);
+    assertThat(named.network().dialect().inferredNames()).isEmpty();
+  }
+
+  private static Trial only(String title, Set<? extends Enum<?>> choices, String names, int seed)
+      throws InterruptedException {
+    var programs = new SimulatedPrograms(choices, 300, seed);
+    Trial trial = new Trial(new Network(5, programs, new FieldNames(names)), seed);
+    trial.select(title::equals);
+    trial.runAll(new Trial.Listener() {});
+    return trial;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NEW_TERM_RESETS_TIMER, a candidate that is refused again and again, election timer",
+    "ONE_ENTRY_AT_A_TIME, the repair of many entries, nextIndex",
+    "NO_OP, the number of messages and bytes, no-op at index 1"
+  })
+  void legalHabitGetsAWarning(Trait habit, String title, String text) throws InterruptedException {
+    Trial trial = only(title, Set.of(habit, Kind.LAB), "", 1);
+    assertThat(trial.verdict()).isEqualTo(Result.PASS);
+    assertThat(trial.found())
+        .anyMatch(it -> it.isWarning() && it.finding().getMessage().contains(text));
+    assertThat(only(title, Set.of(Trait.QUICK_REJECTION, Trait.LAZY, Kind.LAB), "", 1).found())
+        .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "YIELDING_CLEARS_VOTE, DEPARTS_FROM_THE_PAPER",
+    "HEARTBEAT_CLEARS_VOTE, CAN_LOSE_DATA",
+    "NO_OWN_VOTE, CAN_LOSE_DATA"
+  })
+  void secondVoteIsHarmlessOnlyAfterALostElection(Bug bug, Finding.Severity severity)
+      throws InterruptedException {
+    assertThat(SimulatedPrograms.trial(Set.of(bug), 5, 300, 1).finding().severity())
+        .isEqualTo(severity);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowStartIsAwaitedOnlyWhileTheNodeWorks(boolean isBusy) throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(), 300, 1);
+    programs.delayStart(50_000_000, isBusy);
+    Trial trial = new Trial(new Network(1, programs, new FieldNames("")), 1);
+    trial.run(List.of(Stage.ELECTION), new Trial.Listener() {});
+    assertThat(trial.hasStarted()).isEqualTo(isBusy);
   }
 
   @Test

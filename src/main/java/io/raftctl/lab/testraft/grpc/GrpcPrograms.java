@@ -11,6 +11,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.network.Feature;
+import io.raftctl.lab.testraft.network.LogLines;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.network.Output;
 import io.raftctl.lab.testraft.network.Processes;
@@ -19,6 +20,7 @@ import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -137,6 +139,16 @@ public final class GrpcPrograms implements Programs {
         "did not serve gRPC without TLS at %s:%d within %d s"
             .formatted(Ports.HOST, ports.client(names.indexOf(node)), seconds);
     return Finding.ofProtocol(node, act, NodeTemplate.FIXED_ADDRESSES);
+  }
+
+  @Override
+  public Duration cpuTime(String node) {
+    return processes.cpuTime(node);
+  }
+
+  @Override
+  public List<LogLines.Line> logLines() {
+    return processes.logLines();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.raftctl.lab.testraft.judge;
 
+import io.raftctl.lab.Named;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import java.util.Collections;
@@ -12,6 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// A broken rule. It ends the run, from whichever wait it is thrown.
 public final class Finding extends RuntimeException {
   private static final int STEPS_MAX = 4;
+
+  /// The worst one comes first.
+  public enum Severity implements Named {
+    CAN_LOSE_DATA,
+    CAN_STALL,
+    FAILS_THE_COURSE,
+    DEPARTS_FROM_THE_PAPER
+  }
+
+  /// Whether this way to break the rule endangers no property.
+  private boolean isHarmless;
 
   private final Requirement rule;
   private final String node;
@@ -30,6 +42,21 @@ public final class Finding extends RuntimeException {
 
   public String node() {
     return node;
+  }
+
+  Finding asHarmless() {
+    isHarmless = true;
+    return this;
+  }
+
+  public Severity severity() {
+    if (rule == Requirement.LAB_CONTRACT || rule == Requirement.COURSE_LIMIT) {
+      return Severity.FAILS_THE_COURSE;
+    }
+    if (rule.teaching().map(Requirement.Teaching::isAboutProgress).orElse(true)) {
+      return Severity.CAN_STALL;
+    }
+    return isHarmless ? Severity.DEPARTS_FROM_THE_PAPER : Severity.CAN_LOSE_DATA;
   }
 
   public SortedSet<Step> proof() {

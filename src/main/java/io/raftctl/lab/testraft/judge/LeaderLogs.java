@@ -54,7 +54,7 @@ public final class LeaderLogs {
 
   /// The latest entry that a candidate can mean. Some programs count entries in RequestVote and use
   /// indexes in AppendEntries. The first entry of an elected candidate shows the difference.
-  Position meantBy(Position last) {
+  public Position meantBy(Position last) {
     long offset = offsets.isEmpty() ? OFFSET_MAX : offsets.last();
     return new Position(last.term(), last.index() + offset);
   }

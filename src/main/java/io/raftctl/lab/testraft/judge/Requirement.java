@@ -34,6 +34,8 @@ public enum Requirement implements Named {
   HEARTBEATS,
   LOG_REPAIR,
   CLIENT_ANSWER,
+  LAB_CONTRACT,
+  COURSE_LIMIT,
   /// The program has ended, hangs, or does not speak the protocol. The finding says what to do.
   PROTOCOL;
 

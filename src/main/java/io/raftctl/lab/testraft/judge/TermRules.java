@@ -7,7 +7,9 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the term and the votes of one node (§5.1, §5.2).
@@ -24,6 +26,9 @@ final class TermRules {
 
   private @Nullable Step killed;
 
+  /// The terms in which the node has accepted a leader.
+  private final Set<Long> followed = new TreeSet<>();
+
   long term() {
     return shown.isEmpty() ? 0 : shown.lastEntry().getValue().term();
   }
@@ -37,6 +42,9 @@ final class TermRules {
     }
     if (packet.term() > term()) {
       shown.put(packet.micros(), packet);
+    }
+    if (packet.is(YES) && packet.answers(APPEND)) {
+      followed.add(packet.request().term());
     }
     if (packet.is(YES.or(APPEND))) {
       stored.putIfAbsent(packet.term(), packet);
@@ -66,7 +74,10 @@ final class TermRules {
       // A later term between the two votes suggests that the term has gone back.
       finding.with(
           shown.values().stream().filter(packet -> packet.term() > term).limit(1).toList());
-      throw finding.after(first, killed, Requirement.STORED_VOTE);
+      // A candidate that has lost is not among its leader's voters, so no rival can get a majority.
+      boolean hasYielded = first.is(VOTE) && followed.contains(term) && term() == term;
+      throw (hasYielded ? finding.asHarmless() : finding)
+          .after(first, killed, Requirement.STORED_VOTE);
     }
   }
 

@@ -28,6 +28,7 @@ public final class LabModule {
           "main",
           "rpc",
           "store",
+          "contract",
           "snapshot",
           "disk",
           "watchdog",
@@ -85,6 +86,7 @@ public final class LabModule {
     for (Path folder = imports.nextPackage(); folder != null; folder = imports.nextPackage()) {
       copy(folder, imports);
     }
+    ApplyPauses.insert(module.resolve(imports.nameOf(raft)));
     writeGoMod(imports.hasLibrary());
   }
 

@@ -13,5 +13,8 @@ public enum Feature {
   /// Its replies say whether it has saved anything since the request.
   SAVE_REPORTS,
   /// It takes a snapshot on request, and reports each one that it takes, installs or loads.
-  SNAPSHOTS
+  SNAPSHOTS,
+
+  /// It is a solution of MIT's lab, and takes the requests of [LabControl].
+  LAB
 }

@@ -42,7 +42,12 @@ final class LastError {
             .findFirst()
             .map(frame -> " at " + Problem.oneLine(frame.group(3)))
             .orElse("");
-    return Optional.of("'" + Packet.excerpt(rest.getFirst()) + "'" + place);
+    String error = rest.getFirst();
+    return Optional.of(
+        "'"
+            + (error.startsWith("deadlock: ") ? Packet.longExcerpt(error) : Packet.excerpt(error))
+            + "'"
+            + place);
   }
 
   /// `panic(…)` is a frame of a Go stack.

@@ -16,6 +16,7 @@ import io.raftctl.lab.testraft.wire.Numbering;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import io.raftctl.lab.testraft.wire.Step.Snapshot.Use;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -39,6 +40,11 @@ public final class Network {
   private static final long LATENCY_MICROS = 1_000;
   private static final long START_SECONDS_MAX = 20;
 
+  /// A node that still uses the CPU gets that time again, up to this limit.
+  private static final long BUSY_START_SECONDS_MAX = 120;
+
+  private static final Duration BUSY_CPU_TIME = Duration.ofMillis(500);
+
   /// The machine is overloaded if one in [#OVERLOAD_ODDS] packets arrives this much later than
   /// planned.
   private static final long OVERLOAD_DELAY_MICROS = 50_000;
@@ -53,6 +59,7 @@ public final class Network {
   private final List<String> nodes;
   private final Dialect dialect;
   private final Clients clients;
+  private final LabControl lab;
   private final CommitWatcher commitWatcher = new CommitWatcher();
   private final List<Step> steps = new ArrayList<>();
   private Judge judge;
@@ -84,6 +91,11 @@ public final class Network {
     this.nodes = names(programs.firstNumber(), count);
     this.programs = programs;
     this.dialect = new Dialect(names);
+    this.lab =
+        new LabControl(
+            programs.has(Feature.LAB)
+                ? (node, body) -> send(INIT_CLIENT, node, body)
+                : (_, _) -> {});
     this.clients = new Clients(count, programs.has(Feature.ANSWERS));
     this.judge = new Judge(count, dialect, Numbering.UNKNOWN);
   }
@@ -111,6 +123,15 @@ public final class Network {
 
   public Clients clients() {
     return clients;
+  }
+
+  public LabControl lab() {
+    return lab;
+  }
+
+  /// The last lines that the nodes have logged, by time.
+  public List<LogLines.Line> logLines() {
+    return programs.logLines();
   }
 
   public List<Step> steps() {
@@ -163,10 +184,24 @@ public final class Network {
     return Collections.frequency(lateness, true) > lateness.size() / OVERLOAD_ODDS;
   }
 
+  /// Infers the meaning of unknown fields from the run so far. No finding ends a wait until
+  /// [#judgeAgain].
+  public void inferFields() {
+    dialect.infer(sent(0, ALL));
+    readAgain();
+    isJudging = false;
+    judge = new Judge(nodes.size(), dialect, Numbering.UNKNOWN);
+    steps.forEach(this::check);
+  }
+
+  private void readAgain() {
+    packets.values().forEach(packet -> packet.readAs(dialect.read(packet.body())));
+  }
+
   /// Reads and judges the whole run again, with all that is known about the program now. From the
   /// first call on, a finding ends each wait.
   public void judgeAgain(boolean withLogs) {
-    packets.values().forEach(packet -> packet.readAs(dialect.read(packet.body())));
+    readAgain();
     Numbering numbering = withLogs ? Numbering.of(sent(0, APPEND)) : Numbering.UNKNOWN;
     judge = new Judge(nodes.size(), dialect, numbering);
     isJudging = true;
@@ -184,9 +219,21 @@ public final class Network {
       send(INIT_CLIENT, node, init.and("node_id", node).and("node_ids", nodes));
     }
     while (!starting.isEmpty()) {
-      int left = starting.size();
-      if (!await(START_SECONDS_MAX * 1_000_000, () -> starting.size() < left)) {
-        throw programs.notReady(starting.first(), START_SECONDS_MAX);
+      awaitNextStart();
+    }
+  }
+
+  private void awaitNextStart() {
+    int left = starting.size();
+    String node = starting.first();
+    Duration used = programs.cpuTime(node);
+    for (long seconds = START_SECONDS_MAX;
+        !await(START_SECONDS_MAX * 1_000_000, () -> starting.size() < left);
+        seconds += START_SECONDS_MAX) {
+      Duration before = used;
+      used = programs.cpuTime(node);
+      if (used.minus(before).compareTo(BUSY_CPU_TIME) < 0 || seconds >= BUSY_START_SECONDS_MAX) {
+        throw programs.notReady(node, seconds);
       }
     }
   }
@@ -289,6 +336,7 @@ public final class Network {
   }
 
   private void takeReport(String node, JsonObject body) {
+    lab.take(node, body);
     long index = body.getLong("index");
     long dataIndex = body.getLong("data_index", index);
     switch (body.getString("type", "")) {

@@ -8,6 +8,8 @@ import io.raftctl.system.StartFailure;
 import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +35,7 @@ public final class Processes implements Programs {
   private final Map<String, ProgramProcess> running = new ConcurrentHashMap<>();
   private final LinkedBlockingDeque<ProgramProcess.Line> lines = new LinkedBlockingDeque<>();
   private final AtomicLong printedChars = new AtomicLong();
+  private final LogLines logLines = new LogLines(this::micros);
   private final AtExit atExit = new AtExit("end-nodes", this::killAll);
   private volatile boolean isEnding;
 
@@ -57,7 +60,8 @@ public final class Processes implements Programs {
     requireNoSignal();
     UserProgram program = programs.apply(node);
     try {
-      running.put(node, new ProgramProcess(node, program, stdout, folder, lines, printedChars));
+      running.put(
+          node, new ProgramProcess(node, program, stdout, folder, lines, printedChars, logLines));
     } catch (StartFailure e) {
       throw ClusterException.unavailable(
           "cannot run '%s': %s".formatted(program.words().getFirst(), e.getMessage()),
@@ -102,6 +106,17 @@ public final class Processes implements Programs {
     } finally {
       requireNoSignal(); // A signal may have ended the nodes too, which is not their fault.
     }
+  }
+
+  @Override
+  public Duration cpuTime(String node) {
+    ProgramProcess process = running.get(node);
+    return process == null ? Duration.ZERO : process.cpuTime();
+  }
+
+  @Override
+  public List<LogLines.Line> logLines() {
+    return logLines.all();
   }
 
   private void requireNoSignal() {

@@ -12,12 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One process of the tested program. Each of its streams has a thread, so that the program can
@@ -47,6 +49,7 @@ final class ProgramProcess {
 
   private final String node;
   private final Path log;
+  private final LogLines logLines;
   private final Object logLock = new Object();
   private final CommandMark mark = new CommandMark();
   private final Process process;
@@ -70,8 +73,10 @@ final class ProgramProcess {
       Processes.Stdout stdout,
       Path folder,
       Deque<Line> lines,
-      AtomicLong printedChars)
+      AtomicLong printedChars,
+      LogLines logLines)
       throws IOException {
+    this.logLines = logLines;
     this.node = node;
     this.lines = lines;
     this.printedChars = printedChars;
@@ -166,7 +171,9 @@ final class ProgramProcess {
   private void log(InputStream stream) {
     try (stream) {
       byte[] buffer = new byte[1 << 16];
+      LogLines.Source source = logLines.source(node);
       for (int count = 0; count >= 0; count = stream.read(buffer)) {
+        source.add(buffer, count);
         appendToLog(Arrays.copyOf(buffer, count));
       }
     } catch (IOException e) {
@@ -192,6 +199,12 @@ final class ProgramProcess {
     String end = process.isAlive() ? "closed its output" : "ended with code " + process.exitValue();
     String words = LastError.in(lastErrors).map(error -> " after " + error).orElse("");
     return Finding.ofProtocol(node, end + words, "a node must run until it is killed");
+  }
+
+  Duration cpuTime() {
+    return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        .flatMap(each -> each.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   /// Returns when the process can no longer write to its data directory.

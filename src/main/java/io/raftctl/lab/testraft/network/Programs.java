@@ -2,6 +2,8 @@ package io.raftctl.lab.testraft.network;
 
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.wire.Packet;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The running copies of the tested program, and their clock. They exchange lines in Maelstrom's
@@ -25,6 +27,15 @@ public interface Programs extends AutoCloseable {
   default Finding notReady(String node, long seconds) {
     String advice = "read standard input by lines, print a line with init_ok, and flush it";
     return Finding.ofProtocol(node, "did not answer 'init' within " + seconds + " s", advice);
+  }
+
+  /// The CPU time of a running node, with that of its child processes.
+  default Duration cpuTime(String node) {
+    return Duration.ZERO;
+  }
+
+  default List<LogLines.Line> logLines() {
+    return List.of();
   }
 
   /// Whether a packet can still arrive. The reply to a call cannot after that call has ended.

@@ -40,12 +40,14 @@ public final class Dialect {
   private final LinkedHashSet<String> voteForms = new LinkedHashSet<>();
 
   private String guessedPreVote = "";
+  private InferredFields inferred;
 
   /// Whether a request has named an entry 0. A missing `prevLogIndex` then means "none", not 0.
   private boolean hasEntryZero;
 
   public Dialect(FieldNames names) {
     this.names = names;
+    this.inferred = new InferredFields(names);
   }
 
   public Map<Kind, String> types() {
@@ -70,6 +72,28 @@ public final class Dialect {
                     .formatted(field.getKey().title, Packet.excerpt(field.getValue())));
   }
 
+  /// Replaces the inferred fields by those that these packets show. They have to be read again.
+  public void infer(List<Packet> packets) {
+    inferred = new FieldInference(packets, names).run();
+    types.clear();
+    fieldsByType.clear();
+  }
+
+  /// Whether a field of Figure 2 is still unknown, or is only inferred.
+  public boolean needsInference() {
+    return !unknownFields.hasAll() || !inferred.lines().isEmpty();
+  }
+
+  /// The inferred fields, as lines for `--names`.
+  public List<String> inferredNames() {
+    return inferred.lines();
+  }
+
+  /// Whether an inferred status has more values than Figure 2 explains.
+  public boolean hasUnclearStatus() {
+    return inferred.hasUnclearStatus();
+  }
+
   public boolean knows(Kind... kinds) {
     return types.keySet().containsAll(List.of(kinds));
   }
@@ -88,11 +112,11 @@ public final class Dialect {
 
   /// The entries of a message, as JSON values.
   public List<?> entries(Packet packet) {
-    return new Fields(EtcdMessages.translate(packet.body()), names).entries();
+    return inferred.read(packet.body()).entries();
   }
 
   public Rpc read(JsonObject body) {
-    Fields fields = new Fields(EtcdMessages.translate(body), names);
+    Fields fields = inferred.read(body);
     Set<Field> usual = fieldsByType.computeIfAbsent(fields.type, _ -> new LinkedHashSet<>());
     usual.addAll(fields.values.keySet());
     boolean hasInReplyTo = body.getLong("in_reply_to") > 0;

@@ -16,7 +16,7 @@ public final class FieldNames {
   /// `FIELD = NAME`, also with `:` or an arrow.
   private static final Pattern LINE = Pattern.compile("([\\w.-]+?)\\s*(?:[-=]>|[=:])\\s*(.+)");
 
-  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.$-]+");
+  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.$-]+(\\s*==.*)?");
 
   /// The user's names of each field, as they were typed.
   private final Map<Field, List<String>> given = new EnumMap<>(Field.class);
@@ -62,6 +62,24 @@ public final class FieldNames {
         .findFirst();
   }
 
+  boolean isGiven(Field field) {
+    return given.containsKey(field);
+  }
+
+  /// The answers that a status stands for, by lines such as `success = Status == 1`.
+  Map<Field, Boolean> answers(String name, Object value) {
+    Map<Field, Boolean> answers = new EnumMap<>(Field.class);
+    for (Field field : List.of(Field.GRANTED, Field.SUCCESS)) {
+      for (String own : given.getOrDefault(field, List.of())) {
+        String[] sides = own.split("\\s*==\\s*", 2);
+        if (sides.length == 2 && plain(sides[0]).equals(name)) {
+          answers.merge(field, sides[1].equals(value.toString()), Boolean::logicalOr);
+        }
+      }
+    }
+    return answers;
+  }
+
   /// The fields that a name may stand for.
   List<Field> fields(String name) {
     return known.computeIfAbsent(
@@ -83,7 +101,7 @@ public final class FieldNames {
     given.forEach(
         (field, names) ->
             names.stream()
-                .filter(name -> !seen.contains(plain(name)))
+                .filter(name -> !seen.contains(plain(name.replaceFirst("\\s*==.*", ""))))
                 .forEach(name -> lines.add(field.title + " = " + name)));
     return lines;
   }

@@ -47,6 +47,9 @@ final class Fields {
   final TreeSet<String> flags = new TreeSet<>();
   boolean hasSnapshot;
 
+  /// The inferred name of the term in an entry; empty if it has a usual name.
+  String entryTermName = "";
+
   Fields(JsonObject json, FieldNames names) {
     this.names = names;
     collect(json, "", 1);
@@ -97,6 +100,11 @@ final class Fields {
       values.put(Field.PRE_VOTE, true);
     }
     hasSnapshot |= (name.contains("snap") || name.contains("include")) && !ZEROS.contains(value);
+    Map<Field, Boolean> answers = names.answers(name, value);
+    if (answers.size() > 1) { // Both replies have this status.
+      answers.remove(FieldNames.plain(type).contains("vote") ? Field.SUCCESS : Field.GRANTED);
+    }
+    answers.forEach((field, isYes) -> choose(field, source, isYes));
     List<Field> meant =
         Stream.concat(names.fields(name).stream(), names.fields(parent + name).stream())
             .filter(field -> field.fits(value))
@@ -160,6 +168,9 @@ final class Fields {
     if (entry instanceof List<?> parts) {
       List<?> numbers = parts.stream().filter(Number.class::isInstance).toList();
       return numbers.size() == 1 ? Math.max(0, ((Number) numbers.getFirst()).longValue()) : 0;
+    }
+    if (entry instanceof JsonObject json && json.has(entryTermName)) {
+      return json.getLong(entryTermName);
     }
     return entry instanceof JsonObject json ? new Fields(json, names).term(Field.ENTRY_TERM) : 0;
   }

@@ -60,6 +60,10 @@ public final class UnknownFields {
     }
   }
 
+  boolean hasAll() {
+    return RPCS.stream().allMatch(recognized::containsAll);
+  }
+
   /// Whether any message has had the field with this name of Figure 2.
   public boolean isRecognized(String title) {
     return recognized.stream().anyMatch(field -> field.title.equals(title));
@@ -90,7 +94,7 @@ public final class UnknownFields {
   }
 
   /// The share of the letter pairs of both names that they have in common.
-  private static double similarity(String name, String title) {
+  static double similarity(String name, String title) {
     String own = FieldNames.plain(name);
     String wanted = FieldNames.plain(title);
     long common =

@@ -33,9 +33,11 @@ public enum Bug {
   COMMITS_WITHOUT_MINIMUM("linearizability"),
   CHECKS_TERM_OF_LAST_ENTRY("own-term-commit"),
   COMMITS_OLD_TERM("own-term-commit"),
+  COMMITS_OLD_TERM_WITH_ONE_COPY("own-term-commit"),
   LEADER_DROPS_UNCOMMITTED("leader-completeness"),
 
   FORGETS_VOTE("stored-vote"),
+  FORGETS_OWN_VOTE("stored-vote"),
   FORGETS_TERM("stored-vote"),
   FORGETS_LOG("stored-log"),
   FORGETS_LAST_ENTRY("stored-log"),
@@ -62,6 +64,9 @@ public enum Bug {
   SENDS_SNAPSHOT_WITH_COMMIT_INDEX("stored-snapshot", Kind.LAB),
   INSTALLS_OLD_SNAPSHOT("stale-snapshot", Kind.LAB),
   SNAPSHOT_CLEARS_LOG("stale-snapshot", Kind.LAB),
+  SNAPSHOT_KEEPS_CONFLICTS("stale-snapshot", Kind.LAB),
+  CONFIRMS_BEFORE_SNAPSHOT("stored-log", Kind.LAB),
+  GET_STATE_HIDES_LEADER("lab-contract", Kind.LAB),
   REPEATS_SNAPSHOT("log-repair", Kind.LAB),
   SENDS_NO_SNAPSHOT_WITH_EMPTY_LOG("log-repair", Kind.LAB),
   NEVER_SENDS_SNAPSHOT("log-repair", Kind.LAB);

@@ -83,7 +83,7 @@ final class SampleRaft {
 
   JsonObject stored() {
     return JsonData.of("term", term)
-        .and("votedFor", votedFor)
+        .and("votedFor", has(Bug.FORGETS_OWN_VOTE) && votedFor.equals(id) ? "" : votedFor)
         .and("log", new JsonArray(logBeforeConflict == null ? log : logBeforeConflict))
         .and("snapshot", snapshot);
   }
@@ -139,11 +139,21 @@ final class SampleRaft {
         report(JsonData.of("type", "snapshot_loaded").and("index", base()));
       }
     } else if (from.equals("c0")) {
-      isSnapshotRequested = true;
+      onAdapter(body.getString("type"));
     } else if (from.startsWith("c")) {
       onClient(from, body);
     } else {
       onPeer(from, spelling.read(body));
+    }
+  }
+
+  private void onAdapter(String type) {
+    isSnapshotRequested |= type.equals("snapshot");
+    if (type.equals("state")) {
+      report(
+          JsonData.of("type", "state")
+              .and("term", term)
+              .and("is_leader", role == NodeRole.LEADER && !has(Bug.GET_STATE_HIDES_LEADER)));
     }
   }
 
@@ -170,6 +180,9 @@ final class SampleRaft {
         || (isOld && type.equals("append_entries") && has(Bug.TERM_GOES_BACK))) {
       term = theirs;
       votedFor = "";
+      if (has(Trait.NEW_TERM_RESETS_TIMER)) {
+        resetTimer();
+      }
       if (role == NodeRole.LEADER
           && has(Bug.LEADS_ON_IN_NEW_TERM)
           && type.equals("append_entries")) {
@@ -313,7 +326,9 @@ final class SampleRaft {
   private JsonData append(JsonObject body) {
     int index = body.getInt("prev_log_index");
     if (index < base()) {
-      return JsonData.of("success", true).and("match_index", base());
+      int end = index + body.getArray("entries", new JsonArray()).size();
+      return JsonData.of("success", true)
+          .and("match_index", has(Bug.CONFIRMS_BEFORE_SNAPSHOT) ? end : base());
     }
     boolean matches =
         index <= lastIndex()
@@ -356,7 +371,10 @@ final class SampleRaft {
         index > commitIndex
             && (index > lastIndex() || termAt(index) != body.getInt("included_term"));
     if (lacksIt || (has(Bug.INSTALLS_OLD_SNAPSHOT) && index > base())) {
-      log.clear();
+      log.subList(
+              0,
+              has(Bug.SNAPSHOT_KEEPS_CONFLICTS) ? Math.min(log.size(), index - base()) : log.size())
+          .clear();
       snapshot =
           JsonData.of("included", index)
               .and("included_term", body.get("included_term"))
@@ -454,7 +472,10 @@ final class SampleRaft {
       int needed = has(Bug.COMMITS_ONLY_WITH_ALL) ? peers.size() + 1 : majority();
       if (copies >= needed - (has(Bug.COMMITS_WITH_MINORITY) ? 1 : 0)
           && (termAt(has(Bug.CHECKS_TERM_OF_LAST_ENTRY) ? lastIndex() : index) == term
-              || has(Bug.COMMITS_OLD_TERM))) {
+              || has(Bug.COMMITS_OLD_TERM)
+              || (has(Bug.COMMITS_OLD_TERM_WITH_ONE_COPY)
+                  && matchIndex.values().stream()
+                      .anyMatch(it -> it >= base() && termAt(it) == term)))) {
         commit(index);
       }
     }

@@ -9,6 +9,7 @@ import io.raftctl.lab.testraft.network.Output;
 import io.raftctl.lab.testraft.network.Programs;
 import io.raftctl.lab.testraft.wire.FieldNames;
 import io.raftctl.lab.testraft.wire.Packet;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -38,6 +39,8 @@ public final class SimulatedPrograms implements Programs {
   private final Set<Feature> features =
       EnumSet.of(Feature.WRITES, Feature.ANSWERS, Feature.RESTARTS);
   private long stallMicros;
+  private long startedMicros;
+  private boolean isBusy;
   private long now;
   private long count;
 
@@ -46,7 +49,7 @@ public final class SimulatedPrograms implements Programs {
     this.timeoutMicros = 1_000L * timeoutMillis;
     this.random = new SplittableRandom(seed);
     if (choices.contains(Kind.LAB)) {
-      features.addAll(List.of(Feature.SAVE_REPORTS, Feature.SNAPSHOTS));
+      features.addAll(List.of(Feature.SAVE_REPORTS, Feature.SNAPSHOTS, Feature.LAB));
     } else if (choices.contains(Kind.GRPC)) {
       features.remove(Feature.ANSWERS);
     }
@@ -72,6 +75,17 @@ public final class SimulatedPrograms implements Programs {
   /// Makes each wait that runs out end this much too late, as on an overloaded machine.
   public void stall(long micros) {
     stallMicros = micros;
+  }
+
+  /// No output arrives before this time.
+  public void delayStart(long micros, boolean usesCpu) {
+    startedMicros = micros;
+    isBusy = usesCpu;
+  }
+
+  @Override
+  public Duration cpuTime(String node) {
+    return Duration.ofMillis(isBusy ? now / 10_000 : 0);
   }
 
   public SimulatedPrograms without(Feature feature) {
@@ -139,6 +153,10 @@ public final class SimulatedPrograms implements Programs {
 
   @Override
   public Output read(long untilMicros) {
+    if (now < startedMicros) {
+      now = Math.min(untilMicros, startedMicros);
+      return null;
+    }
     while (true) {
       long lineMicros = lines.isEmpty() ? Long.MAX_VALUE : lines.peek().micros;
       long due =

@@ -33,6 +33,9 @@ record Spelling(Set<? extends Enum<?>> traits) {
             wire.put(field, value);
           }
         });
+    if (traits.contains(Trait.OWN_FIELDS)) {
+      fields.computeIfPresent(name("success"), (_, yes) -> yes.equals(true) ? "fine" : "no");
+    }
     if (traits.contains(Trait.OMITS_ZEROS)) {
       fields.values().removeIf(List.of(0, false, List.of())::contains);
     }
@@ -53,6 +56,7 @@ record Spelling(Set<? extends Enum<?>> traits) {
     Stream.of(NUMBERS, FLAGS, List.of("entries", "state"))
         .flatMap(List::stream)
         .forEach(it -> body.put(it, fields.get(name(it))));
+    body.replace("success", "fine", true);
     return body;
   }
 
@@ -62,6 +66,10 @@ record Spelling(Set<? extends Enum<?>> traits) {
   }
 
   private String name(String field) {
+    if (traits.contains(Trait.OWN_FIELDS)
+        && field.matches("(prev|last|leader|vote)_.*|entries|success")) {
+      return new StringBuilder(field).reverse().toString();
+    }
     if (field.equals("success") && traits.contains(Trait.ACCEPTED)) {
       return "accepted";
     }

@@ -39,10 +39,16 @@ public enum Trait {
   VOTES_FOR_LEADER,
   /// Each reply to AppendEntries has a field `ok` that is always false.
   UNUSED_OK,
+  /// Any higher term resets the election timer, as in etcd.
+  NEW_TERM_RESETS_TIMER,
+
   /// The field `success` is called `accepted`.
   ACCEPTED,
   /// A new leader begins with its last entry, not after it.
   REPEATS_LAST_ENTRY,
+  /// The fields of Figure 2 are written backwards, except for the term, and `success` is a status.
+  OWN_FIELDS,
+
   /// All names are written backwards, so that nothing is recognized.
   OWN_NAMES
 }

@@ -1,0 +1,153 @@
+package io.raftctl.cli.testraft;
+
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
+import io.raftctl.api.file.AtExit;
+import io.raftctl.lab.script.Nearest;
+import io.raftctl.lab.testraft.Trial;
+import io.raftctl.lab.testraft.Trial.Stage;
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.network.Programs;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the trials of one command. A finding leaves the nodes in an unknown state, so a run that
+/// goes on gets new nodes for its remaining situations.
+final class TrialRunner {
+  private static final int WRITE_SECONDS_MAX = 10;
+
+  /// A trial whose nodes have not started.
+  record Prepared(Programs programs, TrialReport output) {}
+
+  interface Setup {
+    Prepared prepare(long seed) throws IOException, InterruptedException;
+  }
+
+  /// A stage or a situation that is null stands for all of them.
+  record Selection(@Nullable Stage stage, @Nullable String situation, boolean keepsGoing) {
+    boolean includes(Trial.Stage of, String title) {
+      return (stage == null || stage == of)
+          && (situation == null || TrialSeries.word(situation).equals(TrialSeries.word(title)));
+    }
+  }
+
+  private static final Comparator<Trial> WORST_FIRST =
+      Comparator.comparing(Trial::verdict)
+          .reversed()
+          .thenComparing(
+              trial ->
+                  Optional.ofNullable(trial.finding())
+                      .map(Finding::severity)
+                      .orElse(Finding.Severity.DEPARTS_FROM_THE_PAPER));
+
+  private final Setup setup;
+  private final Selection selection;
+  private final TrialSeries series;
+  private @Nullable TrialReport worst;
+  private ExitCode writeFailure = ExitCode.DONE;
+
+  TrialRunner(Setup setup, Selection selection, TrialSeries series) {
+    this.setup = setup;
+    this.selection = selection;
+    this.series = series;
+  }
+
+  /// Returns the trial with the worst result.
+  TrialReport run(long firstSeed, int runs) throws IOException, InterruptedException {
+    for (int run = 0; run < runs && (worst == null || worst.trial().hasStarted()); run++) {
+      List<String> left = runTrial(firstSeed + run, null);
+      while (selection.keepsGoing && !left.isEmpty()) {
+        left = runTrial(firstSeed + run, left);
+      }
+    }
+    return Objects.requireNonNull(worst);
+  }
+
+  /// [ExitCode#DONE] unless the messages of a trial could not be written.
+  ExitCode writeFailure() {
+    return writeFailure;
+  }
+
+  /// @param remaining null at the start of a run
+  /// @return the situations after that of a finding; empty if no trial can get further
+  private List<String> runTrial(long seed, @Nullable List<String> remaining)
+      throws IOException, InterruptedException {
+    Prepared prepared = setup.prepare(seed);
+    TrialReport output = prepared.output;
+    Trial trial = output.trial();
+    List<String> titles;
+    try (Programs _ = prepared.programs) {
+      titles = remaining == null ? selected(trial) : remaining;
+      trial.select(titles::contains);
+      execute(
+          output,
+          trial.stages().stream()
+              .filter(stage -> !Collections.disjoint(titles, trial.titles(stage)))
+              .toList());
+    }
+    series.add(trial, output.folder());
+    output.print(series);
+    worst = worst == null || WORST_FIRST.compare(trial, worst.trial()) < 0 ? output : worst;
+    int failed = trial.finding() == null ? -1 : titles.indexOf(trial.situation());
+    return failed < 0 ? List.of() : titles.subList(failed + 1, titles.size());
+  }
+
+  private List<String> selected(Trial trial) {
+    List<String> titles = new ArrayList<>();
+    for (Trial.Stage stage : Trial.Stage.values()) {
+      boolean isListed = trial.stages().contains(stage);
+      List<String> own =
+          trial.titles(stage).stream()
+              .filter(title -> isListed && selection.includes(stage, title))
+              .toList();
+      titles.addAll(own);
+      if (own.size() < trial.titles(stage).size() && (isListed || series.requires(stage))) {
+        series.addGap(
+            stage,
+            !isListed
+                ? "the stage snapshots (it needs --lab)"
+                : selection.situation == null ? "the other stages" : "the other situations");
+      }
+    }
+    if (titles.isEmpty()) {
+      List<String> words =
+          trial.stages().stream()
+              .flatMap(stage -> trial.titles(stage).stream())
+              .map(TrialSeries::word)
+              .toList();
+      String wanted = String.valueOf(selection.situation);
+      throw ClusterException.usage(
+          "there is no situation '%s' in the chosen stages".formatted(wanted),
+          Nearest.hint(wanted, words, "copy it from the line 'rerun' of a finding"));
+    }
+    return titles;
+  }
+
+  /// A signal ends this process only after the messages are written.
+  private void execute(TrialReport output, List<Trial.Stage> stages) throws InterruptedException {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    AtExit atExit =
+        new AtExit(
+            "keep-messages",
+            () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
+    var _ = atExit.set();
+    try {
+      output.trial().run(stages, output);
+    } catch (ClusterException e) {
+      throw output.interruptedBy(e.problem());
+    } finally {
+      output.report().console().showProgress("");
+      writeFailure = output.report().finish(writeFailure, output::writeMessages);
+      written.complete(null);
+      var _ = atExit.unset();
+    }
+  }
+}

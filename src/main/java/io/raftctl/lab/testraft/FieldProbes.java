@@ -1,0 +1,76 @@
+package io.raftctl.lab.testraft;
+
+import static io.raftctl.lab.testraft.wire.MessageMatcher.ALL;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
+
+import io.raftctl.lab.testraft.network.Network;
+import io.raftctl.lab.testraft.wire.MessageMatcher;
+import io.raftctl.lab.testraft.wire.Rpc;
+import java.util.List;
+
+/// Provokes the messages in which the fields of Figure 2 differ from each other, so that those with
+/// unknown names can be inferred. A program whose names are all known is left alone.
+final class FieldProbes {
+  private static final long ELECTION_MICROS_MAX = 15 * TestedCluster.SECOND;
+  private static final int WRITES = 3;
+
+  private final TestedCluster cluster;
+  private final Network network;
+
+  FieldProbes(TestedCluster cluster) {
+    this.cluster = cluster;
+    this.network = cluster.network;
+  }
+
+  /// Requests of the first term arrive again in the next one, which shows what a refusal looks
+  /// like.
+  void probeElections() {
+    if (network.nodes().size() < 3
+        || (cluster.followsElections() && network.dialect().knows(Rpc.Kind.APPEND_REPLY))) {
+      return;
+    }
+    network.inferFields();
+    long first = cluster.ledTerm();
+    if (first > 0 && network.dialect().knows(Rpc.Kind.VOTE) && replaceLeader()) {
+      for (MessageMatcher kind : List.of(VOTE, APPEND)) {
+        network.last(kind.inTerm(first).to(cluster.leader())).ifPresent(network::deliver);
+      }
+      network.pass(cluster.reactionMicros());
+      network.inferFields();
+    }
+  }
+
+  /// A follower misses some writes, so its `prevLogIndex` differs from `leaderCommit`. Then an
+  /// election shows how candidates name their last entry.
+  void probeLogs() {
+    if (network.nodes().size() < 3
+        || !cluster.followsElections()
+        || !network.dialect().needsInference()) {
+      return;
+    }
+    String lagging =
+        network.nodes().get(network.nodes().getFirst().equals(cluster.leader()) ? 1 : 0);
+    network.allowOnly(ALL.but(MessageMatcher.at(lagging)));
+    for (int write = 0; write < WRITES; write++) {
+      var _ = cluster.tryWrite();
+    }
+    network.pass(cluster.reactionMicros());
+    cluster.settle();
+    network.pass(cluster.reactionMicros());
+    if (replaceLeader()) {
+      cluster.settle();
+    }
+    network.pass(cluster.reactionMicros());
+    network.inferFields();
+  }
+
+  private boolean replaceLeader() {
+    long before = cluster.ledTerm();
+    network.allowOnly(ALL.but(APPEND.inTerm(before)));
+    boolean isReplaced = network.await(ELECTION_MICROS_MAX, () -> cluster.ledTerm() > before);
+    network.allowOnly(ALL);
+    network.pass(cluster.reactionMicros());
+    return isReplaced;
+  }
+}
