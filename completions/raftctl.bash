@@ -409,8 +409,8 @@ function _picocli_raftctl_testraft() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--durable' '--race' '--open'"
-  local arg_opts="'-o' '--output' '--lab' '--grpc' '--call' '--config' '--stage' '-n' '--nodes' '--names' '--seed' '--data' '--report' '--new'"
+  local flag_opts="'-h' '--help' '--durable' '--race' '--keep-going' '--open'"
+  local arg_opts="'-o' '--output' '--lab' '--grpc' '--call' '--config' '--stage' '--situation' '--require' '--runs' '-n' '--nodes' '--names' '--seed' '--data' '--report' '--new'"
   local FORMAT_option_args=("text" "json") # --output values
   local STAGE_option_args=("election" "replication" "partitions" "unreliable" "restarts" "snapshots") # --stage values
   local LANGUAGE_option_args=("python" "java" "go") # --new values
@@ -448,6 +448,15 @@ function _picocli_raftctl_testraft() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${STAGE_option_args[@]}" ) )
       return $?
+      ;;
+    '--situation')
+      return
+      ;;
+    '--require')
+      return
+      ;;
+    '--runs')
+      return
       ;;
     '-n'|'--nodes')
       return

@@ -37,7 +37,7 @@ public final class TestRaftCommand extends Subcommand {
       syntax.parsed(
           "--require",
           "STAGE,...",
-          "Pass only if these stages, or all, are fully checked; course: the lab's limits too.",
+          "Pass only if these are fully checked: stages, all, or course.",
           TestRaftCommand::parseRequired);
   private final OptionSpec keepGoing =
       syntax.flag("--keep-going", "Go on after a finding, and list all of them by danger.");

@@ -41,14 +41,18 @@ final class FieldProbes {
     }
   }
 
+    /// A second round is needed if the last entry's index happens to equal its term.
+  void probeLogs() {
+    if (network.nodes().size() >= 3 && cluster.followsElections()) {
+      for (int round = 0; round < 2 && network.dialect().needsInference(); round++) {
+        writeAndElect();
+      }
+    }
+  }
+
   /// A follower misses some writes, so its `prevLogIndex` differs from `leaderCommit`. Then an
   /// election shows how candidates name their last entry.
-  void probeLogs() {
-    if (network.nodes().size() < 3
-        || !cluster.followsElections()
-        || !network.dialect().needsInference()) {
-      return;
-    }
+  private void writeAndElect() {
     String lagging =
         network.nodes().get(network.nodes().getFirst().equals(cluster.leader()) ? 1 : 0);
     network.allowOnly(ALL.but(MessageMatcher.at(lagging)));
