@@ -40,7 +40,7 @@ complete -c raftctl -n '__raftctl_runs test-raft' -l call -x -d 'With --grpc: a 
 complete -c raftctl -n '__raftctl_runs test-raft' -l config -r -F -d 'With --grpc: give each node this file, with placeholders filled in.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l stage -x -a 'election replication partitions unreliable restarts snapshots' -d 'Run only this stage.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l situation -x -d 'Run only this situation, as a finding names it.'
-complete -c raftctl -n '__raftctl_runs test-raft' -l require -x -d 'Pass only if these stages, or all, are fully checked; course: the lab'\''s limits too.'
+complete -c raftctl -n '__raftctl_runs test-raft' -l require -x -d 'Pass only if these are fully checked: stages, all, or course.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l keep-going -d 'Go on after a finding, and list all of them by danger.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l runs -x -d 'Repeat the run, and count each finding (default: 1).'
 complete -c raftctl -n '__raftctl_runs test-raft' -s n -l nodes -x -d 'Number of nodes, from 1 to 9 (default: 5).'

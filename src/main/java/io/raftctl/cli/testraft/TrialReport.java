@@ -105,6 +105,9 @@ final class TrialReport implements Trial.Listener {
         .missed()
         .forEach((title, reason) -> byReason.merge(reason, title, (a, b) -> a + "; " + b));
     byReason.forEach((reason, titles) -> say("", "not reached, because " + reason + ": " + titles));
+    trial.found().stream()
+        .filter(found -> found.isWarning() && found.stage() == outcome.stage())
+        .forEach(found -> say("", "warning: " + found.finding().getMessage()));
   }
 
   /// Says how to find and repeat a run that an error has ended early.

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class TrialRunner {
   private static final int WRITE_SECONDS_MAX = 10;
 
+  /// A bug that shows in the first elections or writes may not show at the next attempt.
+  private static final int PREPARATIONS_MAX = 3;
+
   /// A trial whose nodes have not started.
   record Prepared(Programs programs, TrialReport output) {}
 
@@ -52,6 +55,7 @@ final class TrialRunner {
   private final Selection selection;
   private final TrialSeries series;
   private @Nullable TrialReport worst;
+  private int failedPreparations;
   private ExitCode writeFailure = ExitCode.DONE;
 
   TrialRunner(Setup setup, Selection selection, TrialSeries series) {
@@ -63,6 +67,7 @@ final class TrialRunner {
   /// Returns the trial with the worst result.
   TrialReport run(long firstSeed, int runs) throws IOException, InterruptedException {
     for (int run = 0; run < runs && (worst == null || worst.trial().hasStarted()); run++) {
+      failedPreparations = 0;
       List<String> left = runTrial(firstSeed + run, null);
       while (selection.keepsGoing && !left.isEmpty()) {
         left = runTrial(firstSeed + run, left);
@@ -96,8 +101,18 @@ final class TrialRunner {
     series.add(trial, output.folder());
     output.print(series);
     worst = worst == null || WORST_FIRST.compare(trial, worst.trial()) < 0 ? output : worst;
-    int failed = trial.finding() == null ? -1 : titles.indexOf(trial.situation());
-    return failed < 0 ? List.of() : titles.subList(failed + 1, titles.size());
+    return trial.finding() != null && trial.hasStarted() ? remaining(trial, titles) : List.of();
+  }
+
+  private List<String> remaining(Trial failed, List<String> titles) {
+    if (titles.contains(failed.situation())) {
+      return titles.subList(titles.indexOf(failed.situation()) + 1, titles.size());
+    }
+    failedPreparations++;
+    List<String> ofStage = failed.titles(failed.found().getLast().stage());
+    return failedPreparations < PREPARATIONS_MAX
+        ? titles.stream().dropWhile(title -> !ofStage.contains(title)).toList()
+        : List.of();
   }
 
   private List<String> selected(Trial trial) {

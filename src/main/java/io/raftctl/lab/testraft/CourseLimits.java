@@ -88,12 +88,14 @@ final class CourseLimits {
     schedule.await(schedule.followers(), TestedCluster.SECOND, () -> false);
     int count = schedule.sent(toFollower()).size();
     if (count > IDLE_REQUESTS_MAX) {
+      requireIdleMachine();
       warn(
           "sent %s %d requests in an idle second, and TestCount allows %d",
           schedule.follower(), count, IDLE_REQUESTS_MAX);
     } else if (count <= 1
         && cluster.heartbeatMicros() < CALL_MICROS / 3
         && cluster.term() == schedule.term()) {
+      requireIdleMachine();
       warn(
           "sent %s no more heartbeats while it waited for another follower; the course's network"
               + " lets such a call wait for 7 s",
@@ -114,6 +116,7 @@ final class CourseLimits {
             .filter(entry -> entry.index() > last)
             .count();
     if (copies >= 2 * SINGLE_COMMANDS) {
+      requireIdleMachine();
       warn(
           "sent %s %d copies of %d entries without any fault, which is too much for TestRPCBytes",
           schedule.follower(), copies, SINGLE_COMMANDS);
@@ -123,6 +126,7 @@ final class CourseLimits {
     schedule.clients.write(schedule.leader(), 1);
     int count = network.sent(since, toFollower()).size();
     if (count > BURST_REQUESTS_MAX) {
+      requireIdleMachine();
       warn(
           "sent %s %d requests for %d commands, and TestCount allows %d",
           schedule.follower(), count, BURST_COMMANDS, BURST_REQUESTS_MAX);
@@ -173,15 +177,19 @@ final class CourseLimits {
     return ALL.from(schedule.leader()).to(schedule.follower()).but(MessageMatcher.REPLY);
   }
 
+  /// Late replies cause more requests, so a count on an overloaded machine proves nothing.
+  private void requireIdleMachine() {
+    Schedule.require(!network.isOverloaded(schedule.startMicros()), "this machine is overloaded");
+  }
+
   /// @param act the sentence after the name of the leader
   @SuppressWarnings("AnnotateFormatMethod") // The annotation needs a library.
   private void warn(String act, Object... values) {
-    if (!network.isOverloaded(schedule.startMicros())) {
-      cluster.warn(
-          new Finding(
-              Requirement.COURSE_LIMIT,
-              cluster.leader(),
-              cluster.leader() + " " + act.formatted(values)));
-    }
+
+    cluster.warn(
+        new Finding(
+            Requirement.COURSE_LIMIT,
+            cluster.leader(),
+            cluster.leader() + " " + act.formatted(values)));
   }
 }
