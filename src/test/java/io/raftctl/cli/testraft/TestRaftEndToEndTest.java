@@ -83,7 +83,11 @@ class TestRaftEndToEndTest {
             "Figure 2, RequestVote, rule 2",
             "voteGranted=true",
             "raftctl learn split-votes");
-    assertThat(run.out().lines()).allMatch(it -> it.length() <= 80);
+    // A command is not wrapped, so that it can be pasted.
+    assertThat(run.out().lines().filter(it -> it.length() > 80))
+        .singleElement()
+        .asString()
+        .startsWith("rerun        raftctl test-raft ");
     Path logs = folder.resolve(run.out().lines().toList().getLast().replaceFirst("logs +", ""));
     assertThat(logs.toFile().list()).contains("n0.log", "messages.log", "run.html");
   }

@@ -62,6 +62,16 @@ class TrialRunnerTest {
   }
 
   @Test
+  void findingBeforeAllSituationsEndsTheRunAfterThreeAttempts() throws Exception {
+    assertThat(run(Set.of(Bug.NEVER_CAMPAIGNS), 3, 1, new TrialRunner.Selection(null, null, true)))
+        .isEqualTo(ExitCode.NEGATIVE);
+
+    assertThat(out.toString(UTF_8).lines())
+        .filteredOn(line -> line.endsWith("fail during the first elections"))
+        .hasSize(3);
+  }
+
+  @Test
   void passNamesItsGapsAndARequiredStageHasNone() throws Exception {
     var election = new TrialRunner.Selection(Trial.Stage.ELECTION, null, false);
     assertThat(run(Set.of(), 3, 1, election)).isEqualTo(ExitCode.DONE);
