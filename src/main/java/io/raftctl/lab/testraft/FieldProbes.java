@@ -41,7 +41,7 @@ final class FieldProbes {
     }
   }
 
-    /// A second round is needed if the last entry's index happens to equal its term.
+  /// A second round is needed if the last entry's index happens to equal its term.
   void probeLogs() {
     if (network.nodes().size() >= 3 && cluster.followsElections()) {
       for (int round = 0; round < 2 && network.dialect().needsInference(); round++) {
