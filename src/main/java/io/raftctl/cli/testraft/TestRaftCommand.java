@@ -1,6 +1,9 @@
 package io.raftctl.cli.testraft;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.file.AtExit;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -18,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// `test-raft`: tests a Raft that the user has written.
 public final class TestRaftCommand extends Subcommand {
   private static final int NODES = 5;
+  private static final int WRITE_SECONDS_MAX = 10;
 
   private final TestedProgramOptions program = new TestedProgramOptions(syntax);
   private final OptionSpec stage =
@@ -118,7 +124,28 @@ public final class TestRaftCommand extends Subcommand {
           "for example: raftctl test-raft -- python3 my_raft.py");
     }
     program.check(Options.valueOr(nodes, NODES), stage.getValue());
-    return language == null ? test(report) : language.write(report);
+    return language == null ? testUntilSignal(report) : language.write(report);
+  }
+
+  /// A signal ends this process only after the messages are written and the error is printed.
+  private ExitCode testUntilSignal(Report report) throws IOException, InterruptedException {
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    AtExit atExit =
+        new AtExit(
+            "keep-messages",
+            () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
+    var _ = atExit.set();
+    try {
+      return test(report);
+    } catch (ClusterException e) {
+      if (e.is(ErrorCode.USAGE)) {
+        throw e; // The caller adds the hint to --help.
+      }
+      return report.fail(e.problem());
+    } finally {
+      written.complete(null);
+      var _ = atExit.unset();
+    }
   }
 
   private ExitCode test(Report report) throws IOException, InterruptedException {

@@ -2,7 +2,6 @@ package io.raftctl.cli.testraft;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
-import io.raftctl.api.file.AtExit;
 import io.raftctl.lab.script.Nearest;
 import io.raftctl.lab.testraft.Trial;
 import io.raftctl.lab.testraft.Trial.Stage;
@@ -15,14 +14,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the trials of one command. A finding leaves the nodes in an unknown state, so a run that
 /// goes on gets new nodes for its remaining situations.
 final class TrialRunner {
-  private static final int WRITE_SECONDS_MAX = 10;
 
   /// A bug that shows in the first elections or writes may not show at the next attempt.
   private static final int PREPARATIONS_MAX = 3;
@@ -146,14 +142,8 @@ final class TrialRunner {
     return titles;
   }
 
-  /// A signal ends this process only after the messages are written.
   private void execute(TrialReport output, List<Trial.Stage> stages) throws InterruptedException {
-    CompletableFuture<Void> written = new CompletableFuture<>();
-    AtExit atExit =
-        new AtExit(
-            "keep-messages",
-            () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
-    var _ = atExit.set();
+
     try {
       output.trial().run(stages, output);
     } catch (ClusterException e) {
@@ -161,8 +151,6 @@ final class TrialRunner {
     } finally {
       output.report().console().showProgress("");
       writeFailure = output.report().finish(writeFailure, output::writeMessages);
-      written.complete(null);
-      var _ = atExit.unset();
     }
   }
 }
