@@ -7,6 +7,7 @@ import io.raftctl.lab.testraft.network.Call;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The steps of a [Schedule] in which clients send requests.
 final class ClientMoves {
@@ -14,6 +15,9 @@ final class ClientMoves {
   private static final int PARTITIONS = 3;
   private static final int TIMEOUTS_PER_PARTITION = 3;
   private static final int REQUESTS_A_ROUND = 20;
+
+  /// The same if each entry that a follower misses costs a heartbeat later.
+  private static final int REQUESTS_IF_REPAIR_IS_SLOW = 4;
 
   private final Schedule schedule;
   private final TestedCluster cluster;
@@ -80,9 +84,10 @@ final class ClientMoves {
 
   /// Sends random requests for about this many election timeouts. A new key keeps the check short.
   void work(int timeouts) {
-    ask(network.nodes(), "read");
+    int requests = cluster.repairsSlowly() ? REQUESTS_IF_REPAIR_IS_SLOW : REQUESTS_A_ROUND;
+    ask(probedNodes(), "read");
     schedule.useNewKey();
-    for (int i = 0; i < REQUESTS_A_ROUND; i++) {
+    for (int i = 0; i < requests; i++) {
       String type = REQUEST_MIX.get(schedule.random().nextInt(REQUEST_MIX.size()));
       String target =
           schedule.random().nextBoolean() ? schedule.shuffled().getFirst() : cluster.leader();
@@ -90,11 +95,18 @@ final class ClientMoves {
         network.ask(target, type, schedule.key());
       }
       // Half of the requests follow without a pause, so that they overlap.
-      long pauseMicros = 2L * timeouts * cluster.timeoutMicros() / REQUESTS_A_ROUND;
+      long pauseMicros = 2L * timeouts * cluster.timeoutMicros() / requests;
       network.pass(schedule.random().nextLong(2) * pauseMicros);
     }
-    ask(network.nodes(), "write");
-    ask(network.nodes(), "read");
+    ask(probedNodes(), "write");
+    ask(probedNodes(), "read");
+  }
+
+  /// All nodes, or only the old and the new leader if entries are costly to repair.
+  private List<String> probedNodes() {
+    return cluster.repairsSlowly()
+        ? Stream.of(schedule.leader(), cluster.leader()).distinct().toList()
+        : network.nodes();
   }
 
   /// Clients work during random partitions, the first of which cuts off the leader. That exposes

@@ -152,6 +152,8 @@ final class CourseLimits {
     schedule.elections.elect(schedule.follower(), voters);
     schedule.clients.propose(CONFLICTING_ENTRIES);
     schedule.clients.write(schedule.follower(), 1);
+    // The old leader would refuse pre-votes until it learns the new term.
+    schedule.release(MessageMatcher.VOTE.inTerm(cluster.ledTerm()).to(schedule.leader()));
     schedule.observe(List.of());
     schedule.elections.electAnyBut(schedule.leader());
     long first = cluster.ledTerm();

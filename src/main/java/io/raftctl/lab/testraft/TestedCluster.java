@@ -64,6 +64,9 @@ public final class TestedCluster {
   /// A wait checks its condition this often in a heartbeat interval or an election timeout.
   private static final int CHECKS_PER_INTERVAL = 8;
 
+  /// A leader that needs so many heartbeats to find a follower's last entry repairs slowly.
+  private static final int SLOW_REPAIR_STEPS = 3;
+
   final Network network;
 
   /// The slowest follower's election timeout. Like the heartbeat interval, it is a guess until
@@ -76,6 +79,8 @@ public final class TestedCluster {
 
   /// False in the first stage, because a program may not handle clients yet.
   private boolean hasClients;
+
+  private boolean repairsSlowly;
 
   TestedCluster(Network network) {
     this.network = network;
@@ -106,6 +111,11 @@ public final class TestedCluster {
 
   boolean hasClients() {
     return hasClients;
+  }
+
+  /// Whether a leader has gone back by only one entry in each heartbeat.
+  boolean repairsSlowly() {
+    return repairsSlowly;
   }
 
   /// The pause between two checks of a condition.
@@ -256,6 +266,23 @@ public final class TestedCluster {
         since = network.now();
       }
     }
+    for (String node : network.nodes()) {
+      repairsSlowly |= slowRepairSteps(node, since) >= SLOW_REPAIR_STEPS;
+    }
+  }
+
+  private long slowRepairSteps(String follower, long since) {
+    List<Packet> requests = network.sent(since, APPEND.inTerm(ledTerm()).to(follower));
+    long steps = 0;
+    for (int at = 1; at < requests.size(); at++) {
+      Packet before = requests.get(at - 1);
+      Packet next = requests.get(at);
+      if (next.rpc().previous().index() == before.rpc().previous().index() - 1
+          && next.micros() - before.micros() > heartbeatMicros / 2) {
+        steps++;
+      }
+    }
+    return steps;
   }
 
   /// The places to which leaders have gone back for a follower. A leader that goes back by one

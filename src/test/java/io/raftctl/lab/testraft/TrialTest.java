@@ -116,6 +116,17 @@ class TrialTest {
   }
 
   @Test
+  void longRepairIsReachedWithPreVoteAndThreeNodes() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Kind.LAB, Trait.PRE_VOTE), 300, 1);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+    trial.select("the repair of many entries"::equals);
+
+    trial.run(List.of(Stage.PARTITIONS), new Trial.Listener() {});
+
+    assertThat(trial.outcomes().getFirst().reached()).containsExactly("the repair of many entries");
+  }
+
+  @Test
   void earlyAnswerIsNotJudgedAndIsListedAsUnchecked() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, Bug.ANSWERS_BEFORE_COMMIT), 3, 300, 1);
 
