@@ -161,7 +161,8 @@ public final class TestRaftCommand extends Subcommand {
     long first = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
     int count = Options.valueOr(runs, 1);
     TrialReport worst = runner.run(first, count);
-    ExitCode verdict = worst.conclude(series, count > 1 || Options.isSet(keepGoing));
+    ExitCode verdict =
+        new SeriesReport(report, series).conclude(worst, count > 1 || Options.isSet(keepGoing));
     return report.finish(
         verdict == ExitCode.DONE ? runner.writeFailure() : verdict, () -> writePage(worst, file));
   }

@@ -2,7 +2,6 @@ package io.raftctl.cli.testraft;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Report;
@@ -25,26 +24,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Prints a run of `test-raft` as text or as one JSON object, and writes its files.
 final class TrialReport implements Trial.Listener {
-  private static final String LABEL = "%-12s ";
-
-  /// A piece of text that ends at a blank, and fits 80 columns beside a label unless it is one
-  /// word.
-  private static final Pattern ROW = Pattern.compile("\\S.{0,66}(?= |$)|\\S+");
-
   private static final int LOG_LINES_MAX = 4;
 
   private final Report report;
+  private final LabelledLines lines;
   private final Trial trial;
   private final Path folder;
 
   TrialReport(Report report, Trial trial, Path folder) {
     this.report = report;
+    this.lines = new LabelledLines(report);
     this.trial = trial;
     this.folder = folder;
   }
@@ -61,10 +54,12 @@ final class TrialReport implements Trial.Listener {
   public void recognized() {
     var all =
         types().entrySet().stream().map(entry -> entry.getKey() + " (" + entry.getValue() + ")");
-    say("recognized", types().isEmpty() ? "no messages of Raft" : String.join(", ", all.toList()));
+    lines.print(
+        "recognized", types().isEmpty() ? "no messages of Raft" : String.join(", ", all.toList()));
     if (trial.cluster().isMeasured()) {
       String timeout = "election timeout about " + trial.cluster().timeoutMicros() / 1_000 + " ms";
-      say("measured", timeout + ", heartbeat " + trial.cluster().heartbeatMicros() / 1_000 + " ms");
+      lines.print(
+          "measured", timeout + ", heartbeat " + trial.cluster().heartbeatMicros() / 1_000 + " ms");
     }
   }
 
@@ -80,7 +75,7 @@ final class TrialReport implements Trial.Listener {
 
   @Override
   public void begins(Trial.Stage stage, String situation) {
-    report.console().showProgress(LABEL.formatted(stage.word()) + situation + " ...");
+    lines.showProgress(stage.word(), situation + " ...");
   }
 
   @Override
@@ -91,23 +86,24 @@ final class TrialReport implements Trial.Listener {
             + " of "
             + (outcome.reached().size() + outcome.missed().size() + outcome.omitted().size());
     if (outcome.result() == Trial.Result.FAIL) {
-      say(name, "fail during " + trial.situation());
+      lines.print(name, "fail during " + trial.situation());
     } else if (outcome.result() != Trial.Result.SKIPPED) {
-      say(
+      lines.print(
           name,
           "%s: %s situations in %.0f s"
               .formatted(outcome.result().word(), count, outcome.micros() / 1e6));
     } else if (!trial.hasEnded()) {
-      say(name, "skipped: " + TrialSeries.skipReason(trial, outcome.stage()));
+      lines.print(name, "skipped: " + TrialSeries.skipReason(trial, outcome.stage()));
     }
     Map<String, String> byReason = new LinkedHashMap<>();
     outcome
         .missed()
         .forEach((title, reason) -> byReason.merge(reason, title, (a, b) -> a + "; " + b));
-    byReason.forEach((reason, titles) -> say("", "not reached, because " + reason + ": " + titles));
+    byReason.forEach(
+        (reason, titles) -> lines.print("", "not reached, because " + reason + ": " + titles));
     trial.found().stream()
         .filter(found -> found.isWarning() && found.stage() == outcome.stage())
-        .forEach(found -> say("", "warning: " + found.finding().getMessage()));
+        .forEach(found -> lines.print("", "warning: " + found.finding().getMessage()));
   }
 
   /// Says how to find and repeat a run that an error has ended early.
@@ -131,76 +127,18 @@ final class TrialReport implements Trial.Listener {
         return;
       }
     } else {
-      say("", "");
-      trial.network().dialect().inferredNames().forEach(line -> say("inferred", line));
+      lines.print("", "");
+      trial.network().dialect().inferredNames().forEach(line -> lines.print("inferred", line));
       (finding == null ? namesAdvice() : facts())
-          .forEach(fact -> say(fact.getFirst(), fact.getLast()));
-      unusedNames().forEach(line -> say("unused", "no message had this name of --names: " + line));
+          .forEach(fact -> lines.print(fact.getFirst(), fact.getLast()));
+      unusedNames()
+          .forEach(line -> lines.print("unused", "no message had this name of --names: " + line));
     }
     if (finding != null) {
-      sayInOneLine("rerun", series.rerun(trial.found().getLast(), trial.seed()));
+      lines.printInOneLine("rerun", series.rerun(trial.found().getLast(), trial.seed()));
     }
-    say("seed", trial.seed() + " (--seed repeats the faults)");
-    say("logs", folder.toString());
-  }
-
-  /// Prints the verdict of the command, with this trial as its example, and returns its exit code.
-  ///
-  /// @param listsAll whether to repeat the findings that have ended trials
-  ExitCode conclude(TrialSeries series, boolean listsAll) {
-    if (report.json()) {
-      JsonObject json = json();
-      series.addTo(json);
-      report.line(json);
-    }
-    for (TrialSeries.Entry entry : series.ranked()) {
-      if (listsAll || entry.first().isWarning()) {
-        printEntry(entry, series.runs());
-      }
-    }
-    if (trial.finding() == null) {
-      long warnings = series.ranked().size();
-      String gaps =
-          series.notChecked().isEmpty()
-              ? ""
-              : " Not checked: " + String.join("; ", series.notChecked()) + ".";
-      say("", "");
-      sayInOneLine(
-          series.verdict().word(),
-          "No rule was broken in the situations reached"
-              + (warnings == 0
-                  ? "."
-                  : warnings == 1
-                      ? ", but there is a warning."
-                      : ", but there are " + warnings + " warnings.")
-              + gaps);
-    }
-    return switch (series.verdict()) {
-      case PASS -> ExitCode.DONE;
-      case FAIL -> trial.hasStarted() ? ExitCode.NEGATIVE : ExitCode.UNAVAILABLE;
-      case UNDECIDED, SKIPPED -> ExitCode.INDETERMINATE;
-    };
-  }
-
-  private void printEntry(TrialSeries.Entry entry, int runs) {
-    Finding finding = entry.finding();
-    String severity =
-        finding.rule() == Requirement.COURSE_LIMIT
-            ? "legal Raft, but likely to fail the course"
-            : finding.severity().word().replace('-', ' ');
-    String frequency = runs == 1 ? "" : ", in %d of %d runs".formatted(entry.runs().size(), runs);
-    say("", "");
-    say(
-        entry.first().isWarning() ? "warning" : "fail",
-        "%s (%s%s): %s."
-            .formatted(finding.rule().word(), severity, frequency, finding.getMessage()));
-    sayInOneLine("rerun", entry.rerun());
-  }
-
-  private void sayInOneLine(String label, String text) {
-    if (!report.json()) {
-      report.line(LABEL.formatted(label) + text);
-    }
+    lines.print("seed", trial.seed() + " (--seed repeats the faults)");
+    lines.print("logs", folder.toString());
   }
 
   /// The program's own messages with unknown fields, and the lines for `--names` that may fit them.
@@ -293,7 +231,7 @@ final class TrialReport implements Trial.Listener {
         .toList();
   }
 
-  private JsonObject json() {
+  JsonObject json() {
     JsonData json = JsonData.of("verdict", trial.verdict().word());
     json.put("stages", trial.outcomes().stream().map(TrialReport::json).toList());
     Finding finding = trial.finding();
@@ -349,14 +287,5 @@ final class TrialReport implements Trial.Listener {
 
   private static String line(Step step) {
     return Step.seconds(step.micros()) + " " + step;
-  }
-
-  private void say(String label, String text) {
-    if (!report.json()) {
-      List<String> rows = ROW.matcher(text).results().map(MatchResult::group).toList();
-      String lines = LABEL.formatted(label) + String.join("\n" + LABEL.formatted(""), rows);
-      report.console().showProgress("");
-      report.console().out().append(lines.stripTrailing()).append('\n').flush();
-    }
   }
 }

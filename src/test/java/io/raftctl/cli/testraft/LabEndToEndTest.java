@@ -274,6 +274,19 @@ class LabEndToEndTest {
   }
 
   @Test
+  void renamedFieldOfApplyMsgIsFoundOrRefusedButNeverBlamed() throws Exception {
+    writeLab("../", "Save", "");
+    editLab("CommandIndex", "CommandId");
+    run("-n 1 --situation clients-at-all-nodes").assertExit(0);
+
+    editLab("CommandId", "Slot");
+    ProcessRun run = run("-n 1");
+
+    run.assertExit(3);
+    assertThat(run.err()).contains("ApplyMsg needs the lab's field CommandIndex");
+  }
+
+  @Test
   void snapshotMayBeWrappedAndSavedLater() throws Exception {
     writeLab("../", "Save", "");
     editLab("rf.save(data)", "rf.snapshot = append([]byte(\"v1:\"), data...)");

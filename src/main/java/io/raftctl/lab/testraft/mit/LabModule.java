@@ -28,6 +28,7 @@ public final class LabModule {
           "main",
           "rpc",
           "store",
+          "applymsg",
           "contract",
           "snapshot",
           "disk",

@@ -15,7 +15,12 @@ public record Numbering(long base, long commitExcess, boolean isKnown) {
   public static Numbering of(List<Packet> appends) {
     List<Packet> filled = appends.stream().filter(MessageMatcher.ENTRIES).toList();
     long base =
-        filled.stream().mapToLong(packet -> packet.rpc().previous().index()).min().orElse(0);
+        filled.stream()
+            .flatMap(packet -> packet.rpc().entries().stream())
+            .filter(entry -> entry.term() > 0) // Some leaders also send their dummy entry.
+            .mapToLong(entry -> entry.index() - 1)
+            .min()
+            .orElse(0);
     long last = base;
     boolean exceedsLog = false;
     boolean endsIdle = false;

@@ -97,6 +97,18 @@ class JudgeTest {
   }
 
   @Test
+  void dummyEntryThatALeaderSendsIsNoRealEntry() {
+    Packet first = append(0, 0, 1);
+    JsonData dummy =
+        JsonData.of("type", "ae")
+            .and("term", 1)
+            .and("prev", JsonData.of("index", -1).and("term", 0))
+            .and("entries", List.of(List.of(0, "")));
+
+    assertThat(Numbering.of(List.of(send("n1", "n2", dummy), first)).base()).isZero();
+  }
+
+  @Test
   void leaderMustNotNameTwoTermsForOneIndex() {
     append(0, 0, 1);
     append(1, 2, 0);

@@ -282,7 +282,7 @@ final class SampleRaft {
     if (role == NodeRole.LEADER && has(Bug.REFUSES_OPEN_REQUESTS)) {
       log.subList(commitIndex - base(), log.size()).stream()
           .filter(it -> it.has("op"))
-          .forEach(it -> answer(it.getString("client"), it.getObject("op"), error(11)));
+          .forEach(it -> answer(it.getString("client"), it.getObject("op"), SampleStore.error(11)));
     }
     role = NodeRole.FOLLOWER;
     leader = "";
@@ -485,7 +485,8 @@ final class SampleRaft {
     boolean hasApplied = commitIndex < index;
     while (commitIndex < index) {
       JsonObject entry = log.get(commitIndex++ - base());
-      JsonData result = entry.has("op") ? apply(entry.getObject("op")) : null;
+      JsonData result =
+          entry.has("op") ? SampleStore.apply(entry.getObject("op"), state, choices) : null;
       JsonData applied =
           JsonData.of("type", "applied")
               .and("index", commitIndex)
@@ -515,9 +516,9 @@ final class SampleRaft {
     if (role != NodeRole.LEADER && has(Trait.FORWARDS) && !leader.isEmpty()) {
       print(client, leader, op);
     } else if (role != NodeRole.LEADER) {
-      answer(client, op, error(11));
+      answer(client, op, SampleStore.error(11));
     } else if (type.equals("read") && has(Bug.READS_LOCALLY)) {
-      answer(client, op, apply(op));
+      answer(client, op, SampleStore.apply(op, state, choices));
     } else {
       log.add(JsonData.of("term", term).and("op", op).and("client", client));
       if (type.equals("write") && has(Bug.ANSWERS_BEFORE_COMMIT)) {
@@ -528,28 +529,6 @@ final class SampleRaft {
       }
       advanceCommit();
     }
-  }
-
-  private JsonData apply(JsonObject op) {
-    String key = op.get("key").toString();
-    String type = op.getString("type");
-    if (!type.equals("write") && !state.has(key)) {
-      return error(20);
-    }
-    if (type.equals("read")) {
-      return JsonData.of("type", "read_ok").and("value", state.get(key));
-    }
-    if (type.equals("cas")
-        && !state.get(key).equals(op.get("from"))
-        && !has(Bug.CAS_IGNORES_VALUE)) {
-      return error(22);
-    }
-    state.put(key, op.get(type.equals("cas") ? "to" : "value"));
-    return JsonData.of("type", type + "_ok");
-  }
-
-  private static JsonData error(int code) {
-    return JsonData.of("type", "error").and("code", code);
   }
 
   private int base() {
