@@ -253,7 +253,7 @@ abstract class Schedule {
   final void probeLog(long index) {
     clients.propose(1);
     MessageMatcher later =
-        APPEND
+        (network.judge().confirmsHeartbeats() ? APPEND : MessageMatcher.ENTRIES)
             .to(follower())
             .and(packet -> packet.rpc().previous().index() >= index)
             .but(DELIVERED);

@@ -37,6 +37,8 @@ public final class Judge {
   private final Dialect dialect;
   private final TreeMap<String, Node> nodes = new TreeMap<>();
 
+  private boolean confirmsHeartbeats;
+
   /// @param numbering logs are judged only if it is known
   public Judge(int nodeCount, Dialect dialect, Numbering numbering) {
     this.dialect = dialect;
@@ -60,6 +62,12 @@ public final class Judge {
 
   public CommitRules commits() {
     return commits;
+  }
+
+  /// Whether any node has accepted a request without entries. Some programs never set `success` for
+  /// those.
+  public boolean confirmsHeartbeats() {
+    return confirmsHeartbeats;
   }
 
   /// The highest term that a node has shown.
@@ -131,10 +139,13 @@ public final class Judge {
       node.log.voted(reply);
       node.saves.voted(reply);
     } else if (isOfLog && reply.is(YES)) {
+      confirmsHeartbeats |= reply.answers(APPEND.but(MessageMatcher.ENTRIES));
       node.log.accepted(reply);
       node.saves.accepted(reply, leaders);
     } else if (isOfLog) {
-      node.log.refused(reply);
+      if (confirmsHeartbeats || reply.answers(MessageMatcher.ENTRIES)) {
+        node.log.refused(reply);
+      }
       commits.refused(reply);
     }
   }

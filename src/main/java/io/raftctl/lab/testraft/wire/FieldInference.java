@@ -4,11 +4,13 @@ import com.grack.nanojson.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
@@ -113,15 +115,20 @@ final class FieldInference {
       return;
     }
     inferEntryTerm(entries);
-    Map<Long, Long> terms = new HashMap<>();
-    entries.forEach(entry -> terms.put(entry.index(), entry.request.term()));
+    Map<Long, Set<Long>> terms = new HashMap<>();
+    entries.forEach(
+        entry ->
+            terms.computeIfAbsent(entry.index(), _ -> new HashSet<>()).add(entry.request.term()));
     infer(
         Field.PREVIOUS_TERM,
         appends,
         name ->
             appends.stream()
                 .allMatch(
-                    it -> it.number(name) == terms.getOrDefault(it.previous(), it.number(name))));
+                    it ->
+                        terms
+                            .getOrDefault(it.previous(), Set.of(it.number(name)))
+                            .contains(it.number(name))));
     infer(
         Field.COMMIT,
         appends,
@@ -153,15 +160,22 @@ final class FieldInference {
   }
 
   /// Whether this field gives the entries consecutive indexes, and each the same one in all
-  /// requests.
+  /// requests. Only the entry of a later term may use an index again.
   private boolean numbersEntries(String name) {
-    List<Object> log = entries().stream().map(Entry::json).toList();
-    return appends.stream()
-            .filter(append -> !append.fields.entries().isEmpty())
-            .map(append -> append.number(name) - log.indexOf(append.fields.entries().getFirst()))
-            .distinct()
-            .count()
-        == 1;
+    Map<Object, Long> indexes = new HashMap<>();
+    Set<Position> used = new HashSet<>();
+    for (Message append : appends) {
+      long index = append.number(name);
+      for (Object entry : append.fields.entries()) {
+        index++;
+        Long earlier = indexes.putIfAbsent(entry, index);
+        if (earlier == null ? !used.add(new Position(append.term(), index)) : earlier != index) {
+          return false;
+        }
+      }
+    }
+    TreeSet<Long> sorted = new TreeSet<>(indexes.values());
+    return sorted.last() - sorted.first() + 1 == sorted.size();
   }
 
   private void inferEntryTerm(List<Entry> entries) {

@@ -108,6 +108,21 @@ class JudgeTest {
     assertThat(Numbering.of(List.of(send("n1", "n2", dummy), first)).base()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void refusedHeartbeatShowsALossOnlyIfOthersWereConfirmed(boolean confirmsHeartbeats) {
+    deliver(append(0, 0, 1));
+    answer(1, true);
+    deliver(append(1, 1, 0));
+    answer(1, confirmsHeartbeats);
+    step(new Step.Killed(++micros, "n2"));
+
+    deliver(append(1, 1, 0));
+    answer(1, false);
+
+    assertThat(broken).isEqualTo(confirmsHeartbeats ? List.of(Requirement.STORED_LOG) : List.of());
+  }
+
   @Test
   void leaderMustNotNameTwoTermsForOneIndex() {
     append(0, 0, 1);

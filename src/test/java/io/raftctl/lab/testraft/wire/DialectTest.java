@@ -3,7 +3,10 @@ package io.raftctl.lab.testraft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,5 +106,31 @@ class DialectTest {
             read(new Dialect(new FieldNames("")), append.replace("leader_id", "last_log_index"))
                 .log())
         .isEmpty();
+  }
+
+  @Test
+  void indexIsInferredEvenIfAnEntryWasReplaced() {
+    Dialect learner = new Dialect(new FieldNames(""));
+    List<Packet> packets = new ArrayList<>();
+    for (Position entry :
+        List.of(new Position(1, 1), new Position(1, 2), new Position(2, 2), new Position(2, 3))) {
+      JsonData body =
+          JsonData.of("type", "append_entries")
+              .and("term", entry.term())
+              .and("before", entry.index() - 1)
+              .and("entries", List.of(entry.toString()));
+      packets.add(
+          new Packet(
+              packets.size(),
+              "n1",
+              "n2",
+              JsonWriter.string(JsonData.of("body", body)),
+              body,
+              learner.read(body)));
+    }
+
+    learner.infer(packets);
+
+    assertThat(learner.inferredNames()).containsExactly("prevLogIndex = before");
   }
 }
