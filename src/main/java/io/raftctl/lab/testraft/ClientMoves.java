@@ -95,11 +95,17 @@ final class ClientMoves {
         network.ask(target, type, schedule.key());
       }
       // Half of the requests follow without a pause, so that they overlap.
-      long pauseMicros = 2L * timeouts * cluster.timeoutMicros() / requests;
+      long pauseMicros = 2L * timeouts * workUnitMicros() / requests;
       network.pass(schedule.random().nextLong(2) * pauseMicros);
     }
     ask(probedNodes(), "write");
     ask(probedNodes(), "read");
+  }
+
+  /// An election timeout. A long one counts less, down to half, so that a run stays within minutes.
+  /// That still leaves time for an election in each partition.
+  private long workUnitMicros() {
+    return Math.clamp(TestedCluster.SECOND, cluster.timeoutMicros() / 2, cluster.timeoutMicros());
   }
 
   /// All nodes, or only the old and the new leader if entries are costly to repair.

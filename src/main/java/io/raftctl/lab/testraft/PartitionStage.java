@@ -229,6 +229,9 @@ final class PartitionStage extends Schedule {
     network.allowOnly(network.allowed().but(own));
     // A leader that always sends an entry of its own along cannot make the mistake.
     BooleanSupplier isCopied = () -> holders(first).size() + 1 >= majority || !sent(own).isEmpty();
+    if (!network.await(stepTimeoutMicros, isCopied)) {
+      clients.propose(1); // Some leaders replicate only when they get a command.
+    }
     require(
         network.await(stepTimeoutMicros, isCopied), follower() + " did not copy the old entries");
     observe(List.of());

@@ -127,6 +127,14 @@ class TrialTest {
   }
 
   @Test
+  void labWithTimeoutsOfUpToTwoSecondsPassesWithinThreeMinutes() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Kind.LAB, Trait.QUICK_REJECTION), 5, 1_000, 1);
+
+    assertThat(trial.verdict()).isEqualTo(Result.PASS);
+    assertThat(trial.network().now()).as("simulated microseconds").isLessThan(180_000_000);
+  }
+
+  @Test
   void earlyAnswerIsNotJudgedAndIsListedAsUnchecked() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, Bug.ANSWERS_BEFORE_COMMIT), 3, 300, 1);
 

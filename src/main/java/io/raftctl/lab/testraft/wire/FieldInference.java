@@ -3,6 +3,7 @@ package io.raftctl.lab.testraft.wire;
 import com.grack.nanojson.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,15 +15,14 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Finds the fields of Figure 2 by their behaviour in a healthy run, where their names do not tell.
 /// Each step uses the results of the earlier ones. If several fields behave alike, none is chosen
 /// unless its name decides.
 final class FieldInference {
-  /// A status may have one value for heartbeats, and another one for entries.
-  private static final int YES_VALUES_MAX = 2;
+  /// In a healthy run, the status of a reply means yes at least this often.
+  private static final int YES_PERCENT_MIN = 75;
 
   private record Message(Packet packet, Fields fields) {
     long term() {
@@ -244,11 +244,11 @@ final class FieldInference {
   /// The answer is the field that tells accepted requests from those that a leader of a later term
   /// has got.
   private void inferAnswer(Field field, List<Exchange> exchanges, Predicate<Exchange> isAccepted) {
-    List<Message> yes =
+    List<Exchange> accepted =
         exchanges.stream()
             .filter(it -> laterTerms(votes, it).findAny().isEmpty() && isAccepted.test(it))
-            .map(Exchange::reply)
             .toList();
+    List<Message> yes = accepted.stream().map(Exchange::reply).toList();
     List<Message> no =
         exchanges.stream()
             .filter(
@@ -260,18 +260,40 @@ final class FieldInference {
     if (yes.isEmpty() || no.isEmpty() || names.isGiven(field) || yes.getFirst().fields.isAnswer()) {
       return;
     }
-    Function<String, Set<Object>> values =
-        name -> yes.stream().map(it -> it.value(name)).collect(Collectors.toSet());
+    Function<String, Set<Object>> values = name -> usualValues(name, accepted);
     List<String> fitting =
         unknownNames(yes)
             .filter(name -> !FieldNames.plain(name).matches(".*(term|index|idx|len).*"))
             .filter(name -> !(yes.getFirst().value(name) instanceof Map))
             .filter(
                 name ->
-                    values.apply(name).size() <= YES_VALUES_MAX
-                        && no.stream().noneMatch(it -> values.apply(name).contains(it.value(name))))
+                    100 * count(yes, name, values.apply(name))
+                            >= (long) YES_PERCENT_MIN * yes.size()
+                        && count(no, name, values.apply(name)) == 0)
             .toList();
     choose(field, fitting).ifPresent(name -> add(field, name, values.apply(name), yes));
+  }
+
+  /// The most frequent status of the replies to requests with entries, and of those to the others.
+  /// A rarer one may be a refusal whose retry never came.
+  private static Set<Object> usualValues(String name, List<Exchange> exchanges) {
+    Set<Object> usual = new HashSet<>();
+    for (boolean isEmpty : List.of(false, true)) {
+      List<Object> seen =
+          exchanges.stream()
+              .filter(it -> it.request.fields.entries().isEmpty() == isEmpty)
+              .map(it -> it.reply.value(name))
+              .toList();
+      seen.stream()
+          .distinct()
+          .max(Comparator.comparingInt(value -> Collections.frequency(seen, value)))
+          .ifPresent(usual::add);
+    }
+    return usual;
+  }
+
+  private static long count(List<Message> replies, String name, Set<Object> values) {
+    return replies.stream().filter(reply -> values.contains(reply.value(name))).count();
   }
 
   private static Stream<Message> laterTerms(List<Message> requests, Exchange exchange) {

@@ -119,18 +119,50 @@ class DialectTest {
               .and("term", entry.term())
               .and("before", entry.index() - 1)
               .and("entries", List.of(entry.toString()));
-      packets.add(
-          new Packet(
-              packets.size(),
-              "n1",
-              "n2",
-              JsonWriter.string(JsonData.of("body", body)),
-              body,
-              learner.read(body)));
+      packets.add(packet(learner, packets.size(), "n1", body));
     }
 
     learner.infer(packets);
 
     assertThat(learner.inferredNames()).containsExactly("prevLogIndex = before");
+  }
+
+  @Test
+  void refusalWithoutARetryIsNotInferredAsASuccess() {
+    Dialect learner = new Dialect(new FieldNames(""));
+    List<Packet> packets = new ArrayList<>();
+    for (String status :
+        List.of("matched", "matched", "missing", "matched", "matched", "outdated")) {
+      int id = packets.size() + 1;
+      if (status.equals("outdated")) {
+        packets.add(
+            packet(
+                learner,
+                packets.size(),
+                "n2",
+                JsonData.of("type", "append_entries").and("term", 2)));
+      }
+      packets.add(
+          packet(
+              learner,
+              packets.size(),
+              "n1",
+              JsonData.of("type", "append_entries").and("term", 1).and("msg_id", id)));
+      packets.add(
+          packet(
+              learner,
+              packets.size(),
+              "n2",
+              JsonData.of("type", "append_reply").and("err", status).and("in_reply_to", id)));
+    }
+
+    learner.infer(packets);
+
+    assertThat(learner.inferredNames()).containsExactly("success = err == matched");
+  }
+
+  private static Packet packet(Dialect reader, long micros, String from, JsonData body) {
+    String line = JsonWriter.string(JsonData.of("body", body));
+    return new Packet(micros, from, from.equals("n1") ? "n2" : "n1", line, body, reader.read(body));
   }
 }
