@@ -62,8 +62,11 @@ final class FieldProbes {
     network.pass(cluster.reactionMicros());
     cluster.settle();
     network.pass(cluster.reactionMicros());
+    long oldTerm = cluster.ledTerm();
     if (replaceLeader()) {
       cluster.settle();
+      // A refusal to a second leader tells the status from a field with the leader's id.
+      network.last(APPEND.inTerm(oldTerm).to(cluster.leader())).ifPresent(network::deliver);
     }
     network.pass(cluster.reactionMicros());
     network.inferFields();

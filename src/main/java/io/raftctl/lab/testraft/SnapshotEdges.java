@@ -85,7 +85,10 @@ final class SnapshotEdges {
     stage.clients.write(stage.follower(), 1);
     long compacted = stage.compact(stage.follower(), List.of());
     long since = network.now();
-    network.allowOnly(ALL.but(CAMPAIGN).but(ENTRIES.to(old)));
+    // A heartbeat after the snapshot could repair the log, or make another rule take the blame.
+    MessageMatcher afterSnapshot =
+        APPEND.and(_ -> !network.sent(since, SNAPSHOT.to(old)).isEmpty());
+    network.allowOnly(ALL.but(CAMPAIGN).but(ENTRIES.or(afterSnapshot).to(old)));
     Supplier<List<Step.Snapshot>> installed =
         () ->
             stage.snapshots(Step.Snapshot.Use.INSTALLS, since).stream()
