@@ -59,7 +59,7 @@ public record Problem(
         etcdError == null ? "" : etcdError.text());
   }
 
-  /// The problem as a node sends it (docs/use/http.md).
+  /// The problem as a node sends it (docs/reference/http.md).
   public JsonObject toJson() {
     JsonObject json = JsonData.of("code", code.text()).and("message", message).and("hint", hint);
     if (etcdError != null) {

@@ -6,6 +6,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.cli.terminal.Wording;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.script.CommandLine;
@@ -148,7 +149,7 @@ final class PromptCommandLine implements CommandLine {
 
   @Override
   public void warn(String message) {
-    report.warn("ambiguous", message);
+    report.warn(WarningCode.AMBIGUOUS, message);
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.Endpoints;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

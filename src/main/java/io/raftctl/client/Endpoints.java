@@ -6,7 +6,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.system.UserShell;
+import io.raftctl.system.terminal.UserShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,6 +18,11 @@
 /// The package imports neither the core nor a node nor a server; their contracts are
 /// docs/use/http.md and proto/. Only `stream` uses gRPC, protobuf and Netty, whose start takes
 /// longer than a whole shell command.
+///
+/// ## Decisions
+///
+/// - One-shot commands use HTTP/1.1 and the client of the JDK, because loading gRPC would double
+///   their time. `submit -`, `bench` and `torture` send their commands over gRPC.
 @NullMarked
 package io.raftctl.client;
 

@@ -180,7 +180,7 @@ public final class AssembledNode {
     NodeStatus status = takeStatus();
     notices.noticeStart(status);
     for (String file : storage.snapshots().skippedDamaged()) {
-      listener.log().warn(file + " is damaged and was renamed");
+      listener.log().warn(file + " is corrupt and was renamed");
     }
     listener.membersChanged(status.members());
     node.counters().sampleMemory(loop.memory());

@@ -21,6 +21,19 @@
 ///
 /// Imports raft, storage, transport, statemachine and api; never servers, clients or the command
 /// line.
+///
+/// ## Decisions
+///
+/// - **Reads do not write to the log (ReadIndex, thesis §6.4).** No fsync; one round of heartbeats
+///   serves all waiting reads. Cost: a round trip.
+/// - **Each node answers reads from its own keys.** The keys of a long reply never travel between
+///   nodes. Cost: a node that is behind answers late.
+/// - **Lease reads only on request.** They depend on clocks.
+/// - **Another thread produces long replies, from an immutable state.** A list of all keys delays
+///   no other request. Cost: memory for values that were overwritten since.
+/// - **The state of a node has three forms.** `NodeStatus` is the state between two turns.
+///   `NodeReport` is the JSON of `/v1/status`, which clients read without importing the core.
+///   `NodeState` is the part of an event that the web UI draws.
 @NullMarked
 package io.raftctl.node;
 

@@ -41,6 +41,20 @@
 ///
 /// The package imports nothing of the project outside of `raft`. It never reads a clock, starts a
 /// thread, uses a file or socket, or iterates in hash order.
+///
+/// ## Decisions
+///
+/// - **A node asks whether it could win before it begins a term (PreVote, thesis §9.6).** An
+///   isolated node deposes no leader when it returns. Cost: a round trip for each election.
+/// - **A leader without answers from a majority for an election timeout steps down (thesis §6.2).**
+///   Its clients look for the new leader.
+/// - **Timeouts grow with the measured round trips, and never shrink below the configured time.**
+///   Distant nodes keep their leader with the default settings. Leases use the configured time
+///   only.
+/// - **Time is counted in ticks, and ticks that a process missed are dropped.** A node does not
+///   campaign only because its own process was paused.
+/// - **A leader transfers the leadership when it stops, when its disk hangs, and when its disk is
+///   full (thesis §3.10).** Clients notice a short delay only.
 @NullMarked
 package io.raftctl.raft;
 

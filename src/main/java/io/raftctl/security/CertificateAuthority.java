@@ -2,7 +2,7 @@ package io.raftctl.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;

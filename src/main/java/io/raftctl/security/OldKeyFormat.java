@@ -29,7 +29,7 @@ final class OldKeyFormat {
           new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE);
       return new PrivateKeyInfo(rsa, RSAPrivateKey.getInstance(content)).getEncoded();
     } catch (IllegalArgumentException e) {
-      throw new IOException(file + " has a damaged private key: " + e.getMessage(), e);
+      throw new IOException(file + " has a corrupt private key: " + e.getMessage(), e);
     }
   }
 }

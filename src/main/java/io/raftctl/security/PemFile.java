@@ -42,7 +42,7 @@ final class PemFile {
       try {
         return Base64.getMimeDecoder().decode(content);
       } catch (IllegalArgumentException e) {
-        throw new IOException(file + " is damaged: " + e.getMessage(), e);
+        throw new IOException(file + " is corrupt: " + e.getMessage(), e);
       }
     }
   }

@@ -133,7 +133,7 @@ public final class TlsFailure {
     for (X509Certificate authority : chain.subList(1, chain.size())) {
       String date = dateProblem(authority);
       if (date != null) {
-        return "authority '%s' %s".formatted(authority.getSubjectX500Principal().getName(), date);
+        return "CA '%s' %s".formatted(authority.getSubjectX500Principal().getName(), date);
       }
     }
     return null;

@@ -160,7 +160,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
 
   private CertificateException foreign(X509Certificate certificate, Exception cause) {
     String issuer = certificate.getIssuerX500Principal().getName();
-    String trusted = "an authority in " + identity.files().authorities();
+    String trusted = "a CA in " + identity.files().authorities();
     return refusal(certificate, "is from '" + issuer + "', and not from " + trusted, cause);
   }
 

@@ -110,7 +110,7 @@ public final class NodeCertificates {
     String authority =
         certificate.getBasicConstraints() < 0
             ? ""
-            : "the authority '%s' of ".formatted(certificate.getSubjectX500Principal().getName());
+            : "the CA '%s' of ".formatted(certificate.getSubjectX500Principal().getName());
     return "%sthe certificate in %s %s on %s; replace it, or new connections fail"
         .formatted(authority, file, now.isAfter(end) ? "expired" : "expires", end);
   }

@@ -2,7 +2,7 @@ package io.raftctl.server;
 
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -110,7 +110,9 @@ public final class RequestException extends RuntimeException {
   /// @param route the method and the path
   public static RequestException noRoute(String route) {
     return new RequestException(
-        ErrorCode.NOT_FOUND, "there is no route " + route, "docs/use/http.md lists the routes");
+        ErrorCode.NOT_FOUND,
+        "there is no route " + route,
+        "docs/reference/http.md lists the routes");
   }
 
   /// @param leader null if this node knows no leader

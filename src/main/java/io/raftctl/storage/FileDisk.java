@@ -1,8 +1,8 @@
 package io.raftctl.storage;
 
-import io.raftctl.system.BackgroundSync;
-import io.raftctl.system.BlockingReads;
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.BackgroundSync;
+import io.raftctl.system.file.BlockingReads;
+import io.raftctl.system.file.LocalFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;

@@ -19,7 +19,7 @@ import java.util.List;
 /// ones that it does not have. A variadic function must not be called: on Apple's processors, its
 /// arguments travel on the stack.
 @SuppressWarnings("restricted") // The manifest of the jar allows native access.
-final class Libc implements AutoCloseable {
+public final class Libc implements AutoCloseable {
   /// More than each structure that is used here needs.
   private static final int STRUCTURE_BYTES = 1024;
 
@@ -32,12 +32,12 @@ final class Libc implements AutoCloseable {
   private final Arena arena = Arena.ofConfined();
 
   /// Calls a function that returns an `int`.
-  static int call(String function, long... arguments) {
+  public static int call(String function, long... arguments) {
     return (int) callForPointer(function, arguments);
   }
 
   /// The address of a function.
-  static long address(String function) {
+  public static long address(String function) {
     return LINKER.defaultLookup().findOrThrow(function).address();
   }
 
@@ -52,40 +52,40 @@ final class Libc implements AutoCloseable {
   }
 
   /// The text for the number of an error.
-  static String errorText(int error) {
+  public static String errorText(int error) {
     long text = callForPointer("strerror", error);
     return MemorySegment.ofAddress(text).reinterpret(STRUCTURE_BYTES).getString(0);
   }
 
   /// Zeros for a structure, or for results.
-  MemorySegment structure() {
+  public MemorySegment structure() {
     return arena.allocate(STRUCTURE_BYTES, Long.BYTES);
   }
 
   /// One of the integers that a function has written into a [#structure].
-  static int integer(MemorySegment structure, int index) {
+  public static int integer(MemorySegment structure, int index) {
     return structure.get(JAVA_INT, (long) index * Integer.BYTES);
   }
 
   /// The address of a `sigset_t`.
-  long signalSet(long bits) {
+  public long signalSet(long bits) {
     MemorySegment set = structure();
     set.set(JAVA_LONG, 0, bits);
     return set.address();
   }
 
   /// The address of a C string with the bytes of [RawText].
-  long string(String text) {
+  public long string(String text) {
     return bytes(RawText.encode(text));
   }
 
   /// The address of a copy of the bytes, which a zero byte follows.
-  long bytes(byte[] bytes) {
+  public long bytes(byte[] bytes) {
     return arena.allocate(bytes.length + 1L).copyFrom(MemorySegment.ofArray(bytes)).address();
   }
 
   /// The address of an array of C strings that ends with a null pointer.
-  long strings(List<String> texts) {
+  public long strings(List<String> texts) {
     MemorySegment array = arena.allocate(JAVA_LONG, texts.size() + 1L);
     for (int i = 0; i < texts.size(); i++) {
       array.set(JAVA_LONG, (long) i * Long.BYTES, string(texts.get(i)));

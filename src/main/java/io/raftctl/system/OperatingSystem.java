@@ -8,7 +8,7 @@ public enum OperatingSystem {
   /// Treated like macOS where POSIX is enough.
   OTHER;
 
-  static final OperatingSystem CURRENT = named(System.getProperty("os.name"));
+  public static final OperatingSystem CURRENT = named(System.getProperty("os.name"));
 
   private static OperatingSystem named(String name) {
     if (name.startsWith("Windows")) {

@@ -15,7 +15,7 @@ import java.util.function.LongToIntFunction;
 /// Calls functions of Windows that Java does not offer. As in [Libc], all calls share one method
 /// handle, and a function ignores the arguments that it does not have.
 @SuppressWarnings("restricted") // The manifest of the jar allows native access.
-final class Win32 {
+public final class Win32 {
   private static final int ARGUMENTS = 7;
 
   private static final MethodHandle CALL =
@@ -32,7 +32,7 @@ final class Win32 {
   private Win32() {}
 
   /// Calls a function that returns a handle or a pointer.
-  static long call(String function, long... arguments) {
+  public static long call(String function, long... arguments) {
     MemorySegment address = FUNCTIONS.findOrThrow(function);
     long[] all = Arrays.copyOf(arguments, ARGUMENTS);
     try {
@@ -44,7 +44,7 @@ final class Win32 {
   }
 
   /// Calls a function that returns 32 bits, such as a `BOOL`.
-  static int callForInt(String function, long... arguments) {
+  public static int callForInt(String function, long... arguments) {
     return (int) call(function, arguments);
   }
 
@@ -52,7 +52,7 @@ final class Win32 {
   ///
   /// @param access the rights that the function needs
   /// @param otherwise the result if the process cannot be opened
-  static int withProcess(long pid, int access, LongToIntFunction function, int otherwise) {
+  public static int withProcess(long pid, int access, LongToIntFunction function, int otherwise) {
     long handle = call("OpenProcess", access, 0, pid);
     if (handle == 0) {
       return otherwise;
@@ -65,12 +65,12 @@ final class Win32 {
   }
 
   /// The address of a wide string, which lasts as long as the arena.
-  static long string(String text, Arena arena) {
+  public static long string(String text, Arena arena) {
     return arena.allocateFrom(text, UTF_16LE).address();
   }
 
   /// Reads a wide string that Windows owns.
-  static String stringAt(long address) {
+  public static String stringAt(long address) {
     return MemorySegment.ofAddress(address).reinterpret(Integer.MAX_VALUE).getString(0, UTF_16LE);
   }
 }

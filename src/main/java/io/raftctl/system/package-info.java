@@ -2,21 +2,11 @@
 ///
 /// | topic | start with |
 /// |---|---|
-/// | files | [LocalFiles]: permissions, renames and syncs |
-/// | processes | [UserProgram], [BackgroundProcess], [Watchdog], [ProcessTable] |
-/// | signals | [Signal] sends them, and [ProcessExit] ends this process by one |
-/// | the desktop | [Browser], [Terminals] |
+/// | permissions, renames and syncs | the package `file` |
+/// | programs and signals | the package `process` |
+/// | the terminal, the shell and the browser | the package `terminal` |
+/// | calls of the system, for these packages | [Libc], [Win32], [ProcFiles] |
 /// | an old Java | `JavaSearch` and `SecondJava`, which are compiled for Java 8 |
-///
-/// The user's programs start as if the caller of raftctl had started them:
-///
-/// ```
-///   launcher --records--> InheritedState --> UserProgram --posix_spawn--> SpawnedProcess
-/// ```
-///
-/// The shell of the launcher and Java both change much of what a process inherits: variables,
-/// signals and open files. [InheritedState] knows the original state, and [UserProgram] gives it to
-/// a program.
 ///
 /// The package imports no other package of raftctl.
 @NullMarked

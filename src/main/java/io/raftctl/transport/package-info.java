@@ -12,6 +12,10 @@
 /// chooses the address of each member, in production and in the simulation. [RefusalKind] and
 /// [Expulsion] tell a node why others refuse it. This package uses no wire format, socket or
 /// thread, and imports only types of the core and of `api`.
+///
+/// ## Decisions
+///
+/// - **Heartbeats use a connection of their own.** Large entries and snapshots cannot delay them.
 @NullMarked
 package io.raftctl.transport;
 

@@ -4,6 +4,9 @@ import static io.raftctl.docs.ReferencePage.row;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
+import io.raftctl.api.ExitCode;
+import io.raftctl.cli.terminal.NegativeCode;
+import io.raftctl.cli.terminal.WarningCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,6 +36,20 @@ class ErrorsReferenceTest {
                         "`" + it.word() + "`"))
             .toList();
 
-    new ReferencePage("errors.md").table("code | HTTP", codes).table("text", refusals).check();
+    List<String> negatives =
+        Stream.of(NegativeCode.values())
+            .map(it -> row("`" + it.word() + "`", it.meaning(), ExitCode.NEGATIVE.code()))
+            .toList();
+    List<String> warnings =
+        Stream.of(WarningCode.values())
+            .map(it -> row("`" + it.word() + "`", it.meaning()))
+            .toList();
+
+    new ReferencePage("errors.md")
+        .table("code | answer", negatives)
+        .table("code | warning", warnings)
+        .table("code | HTTP", codes)
+        .table("text", refusals)
+        .check();
   }
 }

@@ -66,9 +66,9 @@ class TrustedAuthoritiesTest {
     X509Certificate[] shown = node.current().chain().toArray(X509Certificate[]::new);
     assertThatThrownBy(() -> node.trust().checkClientTrusted(shown, "EC"))
         .hasMessageMatching(
-            "the certificate of node 1 is invalid, because its authority 'CN=2' expired on 20.*Z");
+            "the certificate of node 1 is invalid, because its CA 'CN=2' expired on 20.*Z");
     assertThat(TlsFailure.ownCertificate(node))
-        .matches("the certificate of node 1, whose authority 'CN=2' expired on 20.*Z");
+        .matches("the certificate of node 1, whose CA 'CN=2' expired on 20.*Z");
   }
 
   @Test
@@ -79,7 +79,7 @@ class TrustedAuthoritiesTest {
     Files.copy(other.resolve("1.key"), folder.resolve("1.key"));
     TlsIdentity node = identity("1", other);
     String problem =
-        "the certificate of node 1 is invalid, because its authority 'CN=raftctl authority of .*'"
+        "the certificate of node 1 is invalid, because its CA 'CN=raftctl authority of .*'"
             + " expired on 20.*Z";
     assertThatThrownBy(() -> node.trust().checkClientTrusted(chain(node), "EC"))
         .hasMessageMatching(problem);
@@ -110,8 +110,8 @@ class TrustedAuthoritiesTest {
     assertThatThrownBy(() -> foreign.trust().checkServerTrusted(chain(foreign), "ECDHE_ECDSA"))
         .isInstanceOf(CertificateException.class)
         .hasMessageMatching(
-            "the certificate of node 1 is from 'CN=raftctl authority of 20.*Z', and not from an"
-                + " authority in .*");
+            "the certificate of node 1 is from 'CN=raftctl authority of 20.*Z', and not from a"
+                + " CA in .*");
   }
 
   @Test

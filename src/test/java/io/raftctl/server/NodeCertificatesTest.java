@@ -116,7 +116,7 @@ class NodeCertificatesTest {
   void authorityThatEndsFirstIsNamed() throws Exception {
     new NodeCertificates(settings(node(5000), TlsVersion.TLS_1_2))
         .check(Instant.now().plus(CertificateAuthority.LIFE).plusSeconds(60), log::add);
-    assertThat(log).singleElement().asString().contains("the authority 'CN=raftctl", "expired on");
+    assertThat(log).singleElement().asString().contains("the CA 'CN=raftctl", "expired on");
   }
 
   @Test

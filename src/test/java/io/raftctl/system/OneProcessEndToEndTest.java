@@ -2,6 +2,8 @@ package io.raftctl.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.system.process.ProcessIdentity;
+import io.raftctl.system.process.ProcessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;

@@ -112,7 +112,7 @@ class HostNamesEndToEndTest {
             raftctl("get k --tls-ca=other/ca.crt -e db_1:" + ports.get(0) + certificate)
                 .run()
                 .err())
-        .contains("not from an authority in");
+        .contains("not from a CA in");
   }
 
   /// Unlike clients in Java, curl and etcdctl send such a name in their first message.

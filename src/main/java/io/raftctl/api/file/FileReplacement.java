@@ -1,6 +1,6 @@
 package io.raftctl.api.file;
 
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The status of the whole cluster, as one node has collected it from the others. Its JSON is the
-/// answer to `GET /v1/cluster` (docs/use/http.md).
+/// answer to `GET /v1/cluster` (docs/reference/http.md).
 ///
 /// @param cluster the cluster's id
 /// @param leader the leader by [Observation#leader()], or null

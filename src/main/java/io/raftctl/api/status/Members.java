@@ -72,7 +72,7 @@ public record Members(String cluster, List<Member> members, List<String> removed
     return new Members(json.getString("cluster", ""), members, Json.texts(json, "removed"));
   }
 
-  /// The answer to `GET /v1/members` (docs/use/http.md).
+  /// The answer to `GET /v1/members` (docs/reference/http.md).
   public JsonObject json() {
     JsonArray rows = new JsonArray();
     for (Member member : members) {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The status of one node, as the node reports it. Its JSON is the answer to `GET /v1/status`
-/// (docs/use/http.md).
+/// (docs/reference/http.md).
 ///
 /// @param leader the leader of `term` as far as the node knows, or null; a leader names itself
 /// @param lastTerm the term of the last entry; 0 for an empty log

@@ -5,6 +5,7 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.Table;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.ClusterLauncher;
 import io.raftctl.lab.benchmark.Load;
@@ -34,7 +35,7 @@ final class LoadReport {
     }
     return result.done() > 0
         ? ExitCode.DONE
-        : report.negative("negative", "no request succeeded", "see 'raftctl status'");
+        : report.negative(NegativeCode.NEGATIVE, "no request succeeded", "see 'raftctl status'");
   }
 
   private void text(LoadResult result) {

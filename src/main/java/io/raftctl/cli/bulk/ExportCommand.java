@@ -10,6 +10,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.store.StoreClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class ExportCommand extends Subcommand {
         }
       }
       if (count == 0) {
-        report.warn("empty", "no key starts with '" + start + "'");
+        report.warn(WarningCode.EMPTY, "no key starts with '" + start + "'");
       }
     } catch (IOException e) {
       throw ClusterException.unavailable(

@@ -9,6 +9,7 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.request.Bytes;
@@ -64,7 +65,7 @@ public final class ImportCommand extends Subcommand {
       report.print(
           (writes ? "imported " : "would import ") + CheckedKeys.inWords(keys.count()),
           JsonData.of("keys", keys.count()).and("skipped", keys.skipped()).and("dryRun", !writes));
-      keys.warnings().forEach(warning -> report.warn("incomplete", warning));
+      keys.warnings().forEach(warning -> report.warn(WarningCode.INCOMPLETE, warning));
     }
     return ExitCode.DONE;
   }

@@ -78,7 +78,7 @@ public final class CertCommand extends Subcommand {
     }
     if (days.getValue() != null && verb.equals("init")) {
       return report.misused(
-          "an authority is always valid for " + DAYS_MAX + " days", "use --days with 'cert issue'");
+          "a CA is always valid for " + DAYS_MAX + " days", "use --days with 'cert issue'");
     }
     if (!verb.equals("issue")) {
       String hint =
@@ -108,7 +108,7 @@ public final class CertCommand extends Subcommand {
       CertificateAuthority.create(place);
     } catch (FileAlreadyExistsException e) {
       return Files.isDirectory(place)
-          ? report.misused(place + " has an authority already", "use it, or choose another --dir")
+          ? report.misused(place + " has a CA already", "use it, or choose another --dir")
           : report.failed(place + " is a file", "choose another --dir");
     }
     return list(place, report);

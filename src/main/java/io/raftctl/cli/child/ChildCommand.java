@@ -3,7 +3,7 @@ package io.raftctl.cli.child;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;

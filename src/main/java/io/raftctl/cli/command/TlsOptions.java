@@ -42,7 +42,7 @@ public final class TlsOptions {
     }
     if (trusted == null) {
       throw ClusterException.usage(
-          "--tls-cert and --tls-key need --tls-ca", "name the file of the trusted authorities");
+          "--tls-cert and --tls-key need --tls-ca", "name the file of the trusted CAs");
     }
     if ((shown == null) != (secret == null)) {
       throw ClusterException.usage(

@@ -17,7 +17,7 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
-import io.raftctl.system.SystemdNotice;
+import io.raftctl.system.process.SystemdNotice;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.RefusalKind;
 import java.io.IOException;

@@ -252,7 +252,7 @@ record InitialMembers(
       return new InitialMembers(identity.cluster(), identity.node(), peers, join);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw ClusterException.local(
-          file + " is damaged", "copy it from a backup, or add this node again as a new member");
+          file + " is corrupt", "copy it from a backup, or add this node again as a new member");
     }
   }
 

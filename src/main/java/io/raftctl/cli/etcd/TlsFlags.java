@@ -45,8 +45,7 @@ final class TlsFlags {
     boolean needsCertificate = flags.has("trusted-ca-file");
     if (isTls && flags.isOn("client-cert-auth") && !needsCertificate) {
       throw ClusterException.usage(
-          "--client-cert-auth needs --trusted-ca-file",
-          "name the file of the clients' authorities");
+          "--client-cert-auth needs --trusted-ca-file", "name the file of the clients' CAs");
     }
     TlsProtocols protocols = isTls ? protocols() : TlsProtocols.from(lowest());
     TlsIdentity identity = isTls ? ofClients(urls) : null;

@@ -104,7 +104,7 @@ final class LiveCluster {
       cluster.events().forEach(event -> run.accept(parser.parse(event)));
     } catch (IllegalArgumentException e) {
       throw ClusterException.local(
-          "the events of the cluster are damaged: " + e.getMessage(),
+          "the events of the cluster are corrupt: " + e.getMessage(),
           "update the nodes and this raftctl to the same release");
     }
     return run;

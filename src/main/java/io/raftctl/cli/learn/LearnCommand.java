@@ -11,6 +11,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.learn.LessonResult.Outcome;
 import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.learn.Course;
@@ -178,7 +179,7 @@ public final class LearnCommand extends Subcommand {
       return left.hasQuit() && report.json()
           ? ExitCode.NEGATIVE
           : report.negative(
-              "unfinished",
+              NegativeCode.UNFINISHED,
               String.valueOf(left.getMessage()),
               "give a line for each question, and the lines of the task or 'skip'");
     } catch (CharacterCodingException e) {

@@ -3,8 +3,8 @@ package io.raftctl.cli.local;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
-import io.raftctl.system.Browser;
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
+import io.raftctl.system.terminal.Browser;
 import java.nio.file.Path;
 import java.util.Map;
 

@@ -84,7 +84,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
         server = new PageServer(cluster, events, recording);
       } catch (IOException e) {
         throw ClusterException.local(
-            "no port is free for the live page: " + e.getMessage(),
+            "no port is free for the web UI: " + e.getMessage(),
             "stop a program that listens on many ports");
       }
     }

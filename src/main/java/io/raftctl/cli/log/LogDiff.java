@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.log.LogSource.LogRecord;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.LogEntry;
@@ -67,9 +68,9 @@ final class LogDiff {
       return ExitCode.DONE;
     }
     return report.negative(
-        "differ",
+        NegativeCode.DIFFER,
         "entry " + difference.index + " differs, but must be the same in all logs",
-        "stop the nodes, and find damaged directories with 'raftctl log verify'");
+        "stop the nodes, and find corrupt directories with 'raftctl log verify'");
   }
 
   /// The last index that at least two logs have.
@@ -111,7 +112,7 @@ final class LogDiff {
     }
     if (record == null || record.damaged()) {
       throw new IOException(
-          "%s has a damaged or missing entry; check it with 'raftctl log verify %s'"
+          "%s has a corrupt or missing entry; check it with 'raftctl log verify %s'"
               .formatted(source.name(), source.name()));
     }
     return record.entry();

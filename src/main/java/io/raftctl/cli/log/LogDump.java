@@ -50,7 +50,7 @@ final class LogDump {
     return damaged == 0
         ? ExitCode.DONE
         : report.failed(
-            "%s holds %d damaged entries".formatted(word, damaged),
+            "%s holds %d corrupt entries".formatted(word, damaged),
             "raftctl log verify " + word + " says what to do");
   }
 

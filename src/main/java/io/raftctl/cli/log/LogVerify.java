@@ -5,6 +5,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.log.LogSource.LogRecord;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.raft.log.TermRuns;
@@ -36,7 +37,7 @@ final class LogVerify {
     return damaged.isEmpty()
         ? ExitCode.DONE
         : report.negative(
-            "damaged",
+            NegativeCode.DAMAGED,
             String.join(", ", damaged) + " is damaged",
             "let the node run: it repairs its disk, if necessary with data from other nodes; if it"
                 + " cannot, keep its data and see docs/operate/repair.md");

@@ -185,7 +185,7 @@ public final class RecoverCommand extends Subcommand {
             : "entry "
                 + survivor.givenUp()
                 + (survivor.isGivenUpEntryDamaged()
-                    ? " is damaged on its disk"
+                    ? " is corrupt on its disk"
                     : " is intact, and is dropped on request");
     report.line("lost       entries after %d, if there were any: %s".formatted(last, why));
     report.line(

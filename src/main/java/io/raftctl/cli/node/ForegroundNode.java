@@ -20,7 +20,7 @@ import io.raftctl.server.OutdatedDirectory;
 import io.raftctl.server.routes.Pages;
 import io.raftctl.service.Limits;
 import io.raftctl.statemachine.exec.ExecSettings;
-import io.raftctl.system.ProcessExit;
+import io.raftctl.system.process.ProcessExit;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.RefusalKind;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.NodeSelector;
@@ -60,6 +61,6 @@ public final class LeaderCommand extends Subcommand {
     return target == null || target.equals(leader)
         ? ExitCode.DONE
         : report.negative(
-            "not-leader", "node " + leader + " leads instead of " + target, "try again");
+            NegativeCode.NOT_LEADER, "node " + leader + " leads instead of " + target, "try again");
   }
 }

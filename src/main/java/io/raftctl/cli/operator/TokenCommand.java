@@ -12,6 +12,7 @@ import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.AdminClient;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -152,7 +153,7 @@ public final class TokenCommand extends Subcommand {
   private static void warn(TokenList now, String effect, Report report) {
     if (!now.late().isEmpty()) {
       report.warn(
-          "late-nodes",
+          WarningCode.LATE_NODES,
           "these nodes do not answer or lag behind, and %s: %s"
               .formatted(effect, String.join(", ", now.late())));
     }

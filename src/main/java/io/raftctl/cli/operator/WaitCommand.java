@@ -11,6 +11,7 @@ import io.raftctl.api.status.Convergence;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
@@ -81,7 +82,7 @@ public final class WaitCommand extends Subcommand {
       }
       if (isOver(deadline)) {
         return report.negative(
-            "timeout",
+            NegativeCode.TIMEOUT,
             "'%s' was not reached within %.1f s".formatted(wanted, timeout.toMillis() / 1e3),
             "'raftctl status' shows the nodes");
       }

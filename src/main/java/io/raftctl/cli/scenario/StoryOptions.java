@@ -8,6 +8,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Story;
@@ -59,7 +60,7 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
       return ExitCode.NEGATIVE;
     }
     if (story.failure() != null) {
-      report.warn("script", story.failure().text());
+      report.warn(WarningCode.SCRIPT, story.failure().text());
       return ExitCode.of(story.failure().exitCode());
     }
     if (without != null) {

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.members.RestoreEntry;
@@ -95,7 +96,7 @@ public record RestoreNotes(RestoreOptions options, AccessTable access) {
   public void warn(Report report) {
     if (!options.dropsTokens() && !access.all().isEmpty()) {
       report.warn(
-          "restored-tokens",
+          WarningCode.RESTORED_TOKENS,
           "these tokens work again, even if they were revoked later: %s; --drop-tokens drops them"
               .formatted(String.join(", ", access.all().stream().map(AccessToken::id).toList())));
     }

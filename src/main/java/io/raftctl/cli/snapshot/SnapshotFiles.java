@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
@@ -53,7 +54,7 @@ public final class SnapshotFiles {
       verify(new SnapshotReader(input, name));
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
-      return report.negative("damaged", String.valueOf(e.getMessage()), DAMAGED_HINT);
+      return report.negative(NegativeCode.DAMAGED, String.valueOf(e.getMessage()), DAMAGED_HINT);
     } catch (NoSuchFileException e) {
       return missing(name);
     }

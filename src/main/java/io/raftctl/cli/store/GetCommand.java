@@ -11,6 +11,7 @@ import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.Submission;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ReadReply;
@@ -90,8 +91,9 @@ public final class GetCommand extends Subcommand {
       // A program behind `--exec` may have any reason for a negative reply.
       String missing = consistency.stale() ? "this node has no key '" : "there is no key '";
       return read.reply().equals(KeyValueStore.MISSING)
-          ? report.negative("not-found", missing + name + "'", "")
-          : report.negative("negative", "cannot get '" + name + "': " + read.reply(), "");
+          ? report.negative(NegativeCode.NOT_FOUND, missing + name + "'", "")
+          : report.negative(
+              NegativeCode.NEGATIVE, "cannot get '" + name + "': " + read.reply(), "");
     }
     Bytes exact =
         Submission.mayBeAltered(read.reply())
@@ -152,7 +154,7 @@ public final class GetCommand extends Subcommand {
             : keys.await(pair -> wanted == null || pair.value().equals(Bytes.of(wanted)));
     if (found == null) {
       return report.negative(
-          "not-found",
+          NegativeCode.NOT_FOUND,
           "there is no key %s'%s'%s"
               .formatted(
                   many ? "that starts with " : "",
@@ -184,7 +186,7 @@ public final class GetCommand extends Subcommand {
     List<KeyValue> pairs = store.range(range, consistency.stale());
     if (pairs.isEmpty() && !many) {
       String when = range.revision() == 0 ? "" : " at revision " + range.revision();
-      return report.negative("not-found", "there is no key '" + start + "'" + when, "");
+      return report.negative(NegativeCode.NOT_FOUND, "there is no key '" + start + "'" + when, "");
     }
     for (KeyValue pair : pairs) {
       if (report.json()) {

@@ -6,10 +6,11 @@ import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.lab.repl.PassedSignals;
-import io.raftctl.system.Signal;
-import io.raftctl.system.Watchdog;
+import io.raftctl.system.process.Signal;
+import io.raftctl.system.process.Watchdog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -138,7 +139,7 @@ final class GuardedCommand implements AutoCloseable {
     } else if (signal != null) {
       signal.sendTo(List.of(process.toHandle()));
     }
-    report.warn("lost", warning);
+    report.warn(WarningCode.LOST, warning);
   }
 
   /// Stops the command together with this process, which renews no lease while it is stopped.

@@ -3,6 +3,7 @@ package io.raftctl.cli.store;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
@@ -55,6 +56,6 @@ public final class HistoryCommand extends Subcommand {
     return found
         ? ExitCode.DONE
         : report.negative(
-            "not-found", "no change of the key '" + key.getValue() + "' is known", "");
+            NegativeCode.NOT_FOUND, "no change of the key '" + key.getValue() + "' is known", "");
   }
 }

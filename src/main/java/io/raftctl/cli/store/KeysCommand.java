@@ -8,6 +8,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.ConsistencyOption;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.Submission;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ReadReply;
@@ -51,7 +52,7 @@ public final class KeysCommand extends Subcommand {
     String reply = read.reply();
     if (!read.ok()) { // Not every state machine program (`--exec`) supports `keys`.
       return report.negative(
-          "negative",
+          NegativeCode.NEGATIVE,
           "the state machine does not list keys: " + reply,
           "send a command that it knows with 'raftctl submit'");
     }

@@ -9,6 +9,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.Leases.TimedLease;
@@ -131,7 +132,7 @@ public final class LeaseCommand extends Subcommand {
 
   private static ExitCode ended(long id, Report report) {
     return report.negative(
-        "not-found",
+        NegativeCode.NOT_FOUND,
         "there is no lease " + KeyJson.lease(id),
         "it may have ended; 'raftctl lease ls' lists all");
   }

@@ -7,6 +7,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
@@ -111,7 +112,7 @@ public final class LockCommand extends Subcommand {
 
   private ExitCode reportBusy(Report report) {
     return report.negative(
-        "locked",
+        NegativeCode.LOCKED,
         "the lock '" + name.getValue() + "' is not free",
         "try again, or give a longer --wait");
   }

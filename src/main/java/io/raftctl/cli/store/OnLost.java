@@ -2,7 +2,7 @@ package io.raftctl.cli.store;
 
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.system.Signal;
+import io.raftctl.system.process.Signal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;

@@ -10,6 +10,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.InputValue;
 import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.store.Leases;
@@ -145,13 +146,13 @@ public final class PutCommand extends Subcommand {
 
   private ExitCode refused(Bytes name, List<KeyValue> found, Report report) {
     if (found.isEmpty()) {
-      return report.negative("not-found", "there is no key '" + name + "'", "");
+      return report.negative(NegativeCode.NOT_FOUND, "there is no key '" + name + "'", "");
     }
     long revision = found.getFirst().modRevision();
     return ifAbsent.getValue() != null
-        ? report.negative("exists", "the key '%s' exists".formatted(name), "")
+        ? report.negative(NegativeCode.EXISTS, "the key '%s' exists".formatted(name), "")
         : report.negative(
-            "changed",
+            NegativeCode.CHANGED,
             "the key '%s' has revision %d, not %d"
                 .formatted(name, revision, StoreOptions.number(ifRevision)),
             "read it again, and put with the new revision");

@@ -7,6 +7,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.Indeterminate;
@@ -259,7 +260,7 @@ final class StreamSubmission {
     warnings.forEach(
         (warning, line) -> {
           if (line == number) {
-            report.warn("ambiguous", "line " + number + ": " + warning);
+            report.warn(WarningCode.AMBIGUOUS, "line " + number + ": " + warning);
           }
         });
   }

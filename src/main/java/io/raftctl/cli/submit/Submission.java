@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Outcome.Done;
 
@@ -27,7 +28,7 @@ public final class Submission {
       warn(report);
     }
     if (!report.json() && !done.ok() && done.reply().startsWith("not understood: ")) {
-      report.warn("not-understood", CommandAdvice.notUnderstood(command, done.index()));
+      report.warn(WarningCode.NOT_UNDERSTOOD, CommandAdvice.notUnderstood(command, done.index()));
     }
     return done.ok() ? ExitCode.DONE : ExitCode.NEGATIVE;
   }
@@ -39,7 +40,7 @@ public final class Submission {
 
   /// Warns of a reply that may be altered.
   static void warn(Report report) {
-    report.warn("altered", HINT);
+    report.warn(WarningCode.ALTERED, HINT);
   }
 
   public static JsonObject json(Done done) {

@@ -7,6 +7,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.stream.StreamClient;
@@ -63,7 +64,7 @@ public final class SubmitCommand extends Subcommand {
     ExitCode code = Submission.submit(client.client(report.console()), text, report);
     String warning = CommandAdvice.warning(text.getBytes(UTF_8));
     if (warning != null) {
-      report.warn("ambiguous", warning);
+      report.warn(WarningCode.AMBIGUOUS, warning);
     }
     return code;
   }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.system.OperatingSystem;
-import io.raftctl.system.OutputReader;
-import io.raftctl.system.Terminals;
+import io.raftctl.system.terminal.OutputReader;
+import io.raftctl.system.terminal.Terminals;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;

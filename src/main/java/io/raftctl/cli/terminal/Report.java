@@ -99,18 +99,14 @@ public final class Report {
   }
 
   /// The answer is no.
-  ///
-  /// @param code the reason, for scripts that read JSON
-  public ExitCode negative(String code, String message, String hint) {
-    say(code, message, hint, null);
+  public ExitCode negative(NegativeCode code, String message, String hint) {
+    say(code.word(), message, hint, null);
     return ExitCode.NEGATIVE;
   }
 
   /// Reports a problem that does not change the exit code.
-  ///
-  /// @param code the reason, for scripts that read JSON
-  public void warn(String code, String message) {
-    say(code, message, "", null);
+  public void warn(WarningCode code, String message) {
+    say(code.word(), message, "", null);
   }
 
   private void say(String code, String written, String advice, @Nullable RequestId request) {

@@ -13,7 +13,7 @@ import io.raftctl.lab.testraft.mit.LabModule;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Processes;
 import io.raftctl.lab.testraft.network.Programs;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

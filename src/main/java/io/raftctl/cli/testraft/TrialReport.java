@@ -5,6 +5,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.testraft.Trial;
 import io.raftctl.lab.testraft.TrialEvents;
@@ -122,7 +123,7 @@ final class TrialReport implements Trial.Listener {
     Finding finding = trial.finding();
     if (finding != null && finding.rule() == Requirement.PROTOCOL) {
       Path log = folder.resolve(finding.node() + ".log");
-      report.warn(finding.rule().word(), finding.getMessage() + " (see " + log + ")");
+      report.warn(WarningCode.PROTOCOL, finding.getMessage() + " (see " + log + ")");
       if (!trial.hasStarted()) {
         return;
       }

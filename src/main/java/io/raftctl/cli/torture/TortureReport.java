@@ -7,6 +7,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.Table;
 import io.raftctl.cli.page.PageFile;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Verdict;
@@ -121,7 +122,8 @@ final class TortureReport implements RoundListener {
         yield ExitCode.DONE;
       }
       case TortureResult.Failed(int number, String what, Evidence evidence) ->
-          report.negative("violation", "round " + number + ": " + what, repeatHint(evidence));
+          report.negative(
+              NegativeCode.VIOLATION, "round " + number + ": " + what, repeatHint(evidence));
       case TortureResult.NotLinearizable it -> print(it);
       case TortureResult.Undecided it -> print(it);
     };
@@ -164,7 +166,7 @@ final class TortureReport implements RoundListener {
           "make room there, or choose another directory with --data");
     }
     return report.negative(
-        "violation",
+        NegativeCode.VIOLATION,
         "round %d: %s; see %s".formatted(ending.round(), what(ending.illegal()), page),
         repeatHint(ending.evidence()));
   }

@@ -10,7 +10,7 @@ import io.raftctl.lab.cluster.directory.NodeTimes;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.directory.RunningCluster;
 import io.raftctl.lab.cluster.process.Polling;
-import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.process.ProcessIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

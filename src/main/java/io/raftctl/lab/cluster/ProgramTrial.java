@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.system.BackgroundProcess;
-import io.raftctl.system.StartFailure;
-import io.raftctl.system.UserProgram;
-import io.raftctl.system.Watchdog;
+import io.raftctl.system.process.BackgroundProcess;
+import io.raftctl.system.process.StartFailure;
+import io.raftctl.system.process.UserProgram;
+import io.raftctl.system.process.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

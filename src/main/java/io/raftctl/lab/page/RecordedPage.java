@@ -32,7 +32,7 @@ public final class RecordedPage {
     int end = element.find() ? html.indexOf('<', element.end()) : -1; // The data have no "<".
     JsonObject data = end < 0 ? new JsonObject() : Json.object(html.substring(element.end(), end));
     if (data == null) {
-      throw new IllegalArgumentException("its events are damaged");
+      throw new IllegalArgumentException("its events are corrupt");
     }
     JsonArray recorded = data.getArray("events");
     if (recorded == null) {
@@ -45,7 +45,7 @@ public final class RecordedPage {
     List<Event> events = new ArrayList<>(recorded.size());
     for (Object event : recorded) {
       if (!(event instanceof JsonObject object)) {
-        throw new IllegalArgumentException("its events are damaged");
+        throw new IllegalArgumentException("its events are corrupt");
       }
       events.add(parser.parse(object));
     }

@@ -1,6 +1,6 @@
 package io.raftctl.lab.repl;
 
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

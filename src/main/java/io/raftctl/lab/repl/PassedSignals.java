@@ -1,8 +1,8 @@
 package io.raftctl.lab.repl;
 
-import io.raftctl.system.ProcessExit;
-import io.raftctl.system.ProcessTable;
-import io.raftctl.system.Signal;
+import io.raftctl.system.process.ProcessExit;
+import io.raftctl.system.process.ProcessTable;
+import io.raftctl.system.process.Signal;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

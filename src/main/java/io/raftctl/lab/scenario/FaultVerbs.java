@@ -25,7 +25,7 @@ final class FaultVerbs {
 
   List<Verb> all() {
     List<Verb> verbs = new ArrayList<>();
-    verbs.add(OTHER.verb("rot NODE INDEX", "Damage an entry of a node that is down", this::rot));
+    verbs.add(OTHER.verb("rot NODE INDEX", "Corrupt an entry of a node that is down", this::rot));
     Verb shared = ClusterVerbs.DELAY;
     verbs.add(new Verb(shared.kind(), shared.usage(), shared.description(), this::delay));
     verbs.add(OTHER.verb("settle", "End all faults, and check that the nodes agree", this::settle));

@@ -335,7 +335,7 @@ public final class ScriptedWorld {
     EntryId hit =
         EntryRot.inject(node.storage(), new SplittableRandom(index), it -> it.index() == index);
     if (hit != null) {
-      cluster.note(id, hit + " is damaged on the disk of " + id);
+      cluster.note(id, hit + " is corrupt on the disk of " + id);
       cluster.safety().disk(id).rots(hit);
     }
     return hit != null;

@@ -184,11 +184,11 @@ public final class Snapshots {
   }
 
   private void replaceDamaged(Snapshot snapshot, SnapshotDamagedException cause) {
-    report("a snapshot is damaged: " + cause.getMessage() + "; a new one will be taken");
+    report("a snapshot is corrupt: " + cause.getMessage() + "; a new one will be taken");
     try {
       store.setAside(snapshot);
     } catch (IOException e) {
-      report("the damaged snapshot cannot be renamed: " + e.getMessage());
+      report("the corrupt snapshot cannot be renamed: " + e.getMessage());
     }
     saver.want();
     reportHeld();
@@ -199,7 +199,7 @@ public final class Snapshots {
     SnapshotChunk chunk = message.chunk();
     Snapshot snapshot = chunk.snapshot();
     if (!chunk.isIntact()) {
-      report("a chunk of a snapshot from node " + from + " is damaged; it is sent again");
+      report("a chunk of a snapshot from node " + from + " is corrupt; it is sent again");
       return;
     }
     if (store.receiver().has(snapshot) && !received.needsAgain(snapshot.last())) {
@@ -234,7 +234,7 @@ public final class Snapshots {
     try {
       step.run();
     } catch (SnapshotDamagedException e) {
-      report("a snapshot from node " + from + " is damaged: " + e.getMessage());
+      report("a snapshot from node " + from + " is corrupt: " + e.getMessage());
       reportStored(from, message.chunk().snapshot(), 0);
     } catch (IOException | StorageException e) {
       report("cannot store a snapshot from node " + from + ": " + e.getMessage());

@@ -13,6 +13,13 @@
 ///
 /// This package starts no thread: the caller passes the executors, so that the simulator runs the
 /// same code.
+///
+/// ## Decisions
+///
+/// - **The newest two snapshots are kept, and the log from the older one on.** A corrupt snapshot
+///   costs a replay only. Followers that are a little behind get entries. Cost: disk space.
+/// - **Equal states give equal snapshot files.** A new leader can continue the transfer that the
+///   old one began. The simulator compares the states of all nodes.
 @NullMarked
 package io.raftctl.node.snapshot;
 

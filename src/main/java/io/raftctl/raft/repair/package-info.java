@@ -76,6 +76,15 @@
 ///   again, so it waits for the snapshot first.
 ///
 /// The package imports the records of the core and nothing else of the project.
+///
+/// ## Decisions
+///
+/// - **A lost entry is fetched from any node that has it (Alagappan et al., FAST 2018;
+///   `raft.repair`).** A term and an index always name the same entry. Cost: if every copy is lost,
+///   the cluster waits instead of guessing.
+/// - **A node that has lost its term and vote takes no part in votes and commits until all other
+///   members have reported their terms (`raft.ReportedTerms`).** It cannot vote twice in a term.
+///   Cost: two such nodes at once need an operator.
 @NullMarked
 package io.raftctl.raft.repair;
 

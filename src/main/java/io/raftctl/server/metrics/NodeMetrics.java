@@ -15,7 +15,7 @@ import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.StoreService;
-import io.raftctl.system.ProcessTable;
+import io.raftctl.system.process.ProcessTable;
 import io.raftctl.transport.MessageCounts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// The routes for operators on the client port (docs/use/http.md).
+/// The routes for operators on the client port (docs/reference/http.md).
 public final class AdminRoutes {
   /// The memory for a megabyte of entries, and for their text.
   private static final int LOG_BYTES = 4 << 20;

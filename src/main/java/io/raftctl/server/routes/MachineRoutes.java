@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The routes `/disk` and `/clock` of the operators' port (docs/use/http.md). They inject faults
-/// into this node's disk and clock, and answer with the faults that are then in force.
+/// The routes `/disk` and `/clock` of the operators' port (docs/reference/http.md). They inject
+/// faults into this node's disk and clock, and answer with the faults that are then in force.
 public final class MachineRoutes {
   private static final List<String> DISK = List.of("failSyncAt", "slowSyncMillis", "full", "heal");
   private static final List<String> CLOCK = List.of("jumpMillis", "rate", "heal");

@@ -105,7 +105,7 @@ public final class AccessFormat {
     for (int i = 0; i < count; i++) {
       AccessToken token = readToken(in, version == VERSION);
       if (!byId.isEmpty() && byId.lastKey().compareTo(token.id()) >= 0) {
-        throw new IOException("the table of tokens is damaged");
+        throw new IOException("the table of tokens is corrupt");
       }
       byId = byId.plus(token.id(), token);
     }
@@ -147,7 +147,7 @@ public final class AccessFormat {
       return KeyGrant.of(
           kind, HexFormat.of().parseHex(in.readUTF()), HexFormat.of().parseHex(in.readUTF()));
     } catch (IllegalArgumentException e) {
-      throw new IOException("a permission is damaged", e);
+      throw new IOException("a permission is corrupt", e);
     }
   }
 
@@ -171,7 +171,7 @@ public final class AccessFormat {
     try {
       return new AccessToken(hash, name, roles, prefix, hasEnd ? in.readLong() : 0);
     } catch (IllegalArgumentException e) {
-      throw new IOException("a token is damaged: " + e.getMessage(), e);
+      throw new IOException("a token is corrupt: " + e.getMessage(), e);
     }
   }
 

@@ -3,7 +3,7 @@ package io.raftctl.statemachine.exec;
 import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.system.StartFailure;
+import io.raftctl.system.process.StartFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.raftctl.statemachine.exec;
 
-import io.raftctl.system.Activity;
-import io.raftctl.system.ProcessTree;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.Activity;
+import io.raftctl.system.process.ProcessTree;
+import io.raftctl.system.process.UserProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

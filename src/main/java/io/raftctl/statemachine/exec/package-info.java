@@ -13,6 +13,11 @@
 ///
 /// This is the only state machine with processes, threads and a clock. They influence a reply only
 /// if `Program` cannot detect where the reply ends.
+///
+/// ## Decisions
+///
+/// - **An external program gets its commands from another thread.** Heartbeats continue while the
+///   program hangs. Cost: followers apply commands about a tenth of a second later.
 @NullMarked
 package io.raftctl.statemachine.exec;
 

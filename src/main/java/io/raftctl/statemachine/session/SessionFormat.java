@@ -149,7 +149,7 @@ final class SessionFormat {
 
   private static void require(boolean sound) throws IOException {
     if (!sound) {
-      throw new IOException("the table of sessions is damaged");
+      throw new IOException("the table of sessions is corrupt");
     }
   }
 }

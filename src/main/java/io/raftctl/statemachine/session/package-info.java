@@ -42,6 +42,17 @@
 ///
 /// Imports only the interface of state machines, the ids of requests, and the table of tokens.
 /// Deterministic: no clock, thread, locale or hash order.
+///
+/// ## Decisions
+///
+/// - **The replicated state remembers requests and replies (thesis §6.3).** A retried command is
+///   applied exactly once. Cost: 42 bytes an entry; memory up to 64 MiB or 65,536 sessions.
+/// - **The first command opens a session.** A single `submit` needs one commit. Cost: each command
+///   also carries a committed index that its client has learnt.
+/// - **Each command of a stream names its predecessor.** After a broken connection, the client
+///   resends all commands, and their order stays the same.
+/// - **There are three outcomes: done, certainly not applied, unknown.** The exit code shows
+///   whether a retry is safe.
 @NullMarked
 package io.raftctl.statemachine.session;
 

@@ -21,6 +21,25 @@
 ///
 /// Imports raft, and the interfaces and small formats of the package `storage`. Never reads a
 /// clock, starts a thread, or iterates in hash order.
+///
+/// ## Decisions
+///
+/// - **Appends and their fsync run on a separate thread (`DeferredLog`).** A slow disk delays votes
+///   and acknowledgements, but not heartbeats or probes. Turns that end during an fsync share the
+///   next one (group commit). Cost: a switch between two threads for each fsync.
+/// - **A leader syncs while its followers do, and counts itself only after its own fsync (thesis
+///   §10.2.1).** A command takes one round trip and one fsync, not two fsyncs.
+/// - **Log segments are filled with zeros before use.** An fsync does not have to write file
+///   metadata, which halves its time. A write that a crash cut short can be told from corrupt data.
+///   Cost: each segment is written twice.
+/// - **While entries and their batches are large, Linux allocates these zeros with `fallocate`.**
+///   Writing them would take a third of all writes. Cost: slower fsyncs in the next two segments.
+/// - **The header of each record is stored twice.** A node knows which entry it has lost, and gets
+///   it from another node. Cost: 51 bytes an entry.
+/// - **The next segment is prepared ahead of time.** A node notices a full disk before a write
+///   fails. Cost: 16 MiB. If a node writes 16 MiB in less time than about seven fsyncs take, its
+///   heartbeats wait for the next segment.
+/// - **A failed fsync of the log ends the node.** It is unknown which data have reached the disk.
 @NullMarked
 package io.raftctl.storage.log;
 

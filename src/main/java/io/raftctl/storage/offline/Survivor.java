@@ -124,7 +124,7 @@ public final class Survivor implements Closeable {
     if (first == 0 || givenUp == first) {
       return;
     }
-    String count = lost.size() == 1 ? "" : " (%d entries are damaged)".formatted(lost.size());
+    String count = lost.size() == 1 ? "" : " (%d entries are corrupt)".formatted(lost.size());
     throw new StorageException(
         "%s: the checksum of entry %d of term %d does not match%s"
             .formatted(disk, first, lost.getFirst().term(), count),

@@ -130,7 +130,7 @@ public final class Verification {
     }
     for (String name : disk.list()) {
       if (name.startsWith("snapshot-") && name.endsWith(".damaged")) {
-        notes.add("%s/%s: a node has marked this snapshot as damaged".formatted(disk, name));
+        notes.add("%s/%s: a node has marked this snapshot as corrupt".formatted(disk, name));
       }
     }
     TermRuns held = terms;

@@ -182,7 +182,7 @@ public final class FieldFormat {
 
   public static void require(boolean sound) throws IOException {
     if (!sound) {
-      throw new IOException("its bytes are damaged or of a later release");
+      throw new IOException("its bytes are corrupt or of a later release");
     }
   }
 }

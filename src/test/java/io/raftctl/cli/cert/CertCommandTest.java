@@ -76,7 +76,7 @@ class CertCommandTest {
     Run refused = run("cert init");
 
     assertThat(refused.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(refused.err()).contains("certs has an authority already");
+    assertThat(refused.err()).contains("certs has a CA already");
     assertThat(folder.resolve("certs/ca.crt")).hasContent(certificate);
   }
 
@@ -114,10 +114,10 @@ class CertCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "cert init                            | certs has an authority already",
+        "cert init                            | certs has a CA already",
         "cert init x                          | 'cert init' takes no names",
         "cert ls 1                            | 'cert ls' takes no names",
-        "cert init --days 30                  | an authority is always valid for 3650 days",
+        "cert init --days 30                  | a CA is always valid for 3650 days",
         "cert issue x --client --host h       | --host is for nodes; leave it out with --client",
         "cert issue                           | no name is given; give the ids of nodes",
         "cert issue 2                         | --host is missing",

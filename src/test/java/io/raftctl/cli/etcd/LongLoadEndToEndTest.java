@@ -2,7 +2,7 @@ package io.raftctl.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.system.ProcessTable;
+import io.raftctl.system.process.ProcessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;

@@ -41,7 +41,8 @@ class TrialRunnerTest {
           Trial trial = new Trial(new Network(nodes, programs, new FieldNames("")), seed);
           return new TrialRunner.Prepared(programs, new TrialReport(report, trial, folder));
         };
-    return new TrialRunner(setup, selection, series).run(1, runs).conclude(series, true);
+    TrialReport worst = new TrialRunner(setup, selection, series).run(1, runs);
+    return new SeriesReport(worst.report(), series).conclude(worst, true);
   }
 
   @Test

@@ -13,7 +13,7 @@ import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
-import io.raftctl.system.Signal;
+import io.raftctl.system.process.Signal;
 import io.raftctl.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -19,7 +19,7 @@ import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.Ports;
-import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.process.ProcessIdentity;
 import io.raftctl.testing.Await;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
-import io.raftctl.system.ProcessTable;
+import io.raftctl.system.process.ProcessTable;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;

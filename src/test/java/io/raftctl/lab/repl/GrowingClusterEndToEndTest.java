@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.NodeDescription;
-import io.raftctl.system.Signal;
+import io.raftctl.system.process.Signal;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;

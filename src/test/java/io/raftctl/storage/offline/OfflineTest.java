@@ -200,7 +200,7 @@ final class OfflineTest {
     rot(new EntryId(3, 29));
     assertThatThrownBy(() -> Survivor.open(disk, 0))
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining("entry 20 of term 1 does not match (2 entries are damaged); ")
+        .hasMessageContaining("entry 20 of term 1 does not match (2 entries are corrupt); ")
         .hasMessageContaining("--give-up 20 ");
   }
 

@@ -1,7 +1,7 @@
 package io.raftctl.lab.cluster.directory;
 
-import io.raftctl.system.ProcessIdentity;
-import io.raftctl.system.UserShell;
+import io.raftctl.system.process.ProcessIdentity;
+import io.raftctl.system.terminal.UserShell;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

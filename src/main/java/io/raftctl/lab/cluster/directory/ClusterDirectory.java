@@ -8,7 +8,7 @@ import io.raftctl.api.file.FileErrors;
 import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -159,7 +159,7 @@ public record ClusterDirectory(Path path) {
     String[] parts = program.split("\n", 2);
     if (parts.length < 2) {
       throw ClusterException.local(
-          path.resolve(PROGRAM) + " is damaged",
+          path.resolve(PROGRAM) + " is corrupt",
           "name the program with --exec, or delete the file to use the built-in store");
     }
     return List.of("--exec", parts[1], "--exec-protocol", parts[0]);
@@ -275,7 +275,7 @@ public record ClusterDirectory(Path path) {
       throw FileErrors.failed("cannot read " + file, e);
     } catch (IllegalArgumentException e) {
       throw ClusterException.local(
-          file + " is damaged: " + e.getMessage(), "the data of the nodes are not affected");
+          file + " is corrupt: " + e.getMessage(), "the data of the nodes are not affected");
     }
   }
 

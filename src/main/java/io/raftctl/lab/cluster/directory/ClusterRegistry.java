@@ -2,7 +2,7 @@ package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.FileErrors;
-import io.raftctl.system.LocalFiles;
+import io.raftctl.system.file.LocalFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster.directory;
 
-import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.process.ProcessIdentity;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.system.ProcessIdentity;
-import io.raftctl.system.ProcessTable;
+import io.raftctl.system.process.ProcessIdentity;
+import io.raftctl.system.process.ProcessTable;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

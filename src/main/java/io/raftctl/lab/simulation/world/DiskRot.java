@@ -178,7 +178,7 @@ final class DiskRot {
     for (int strikes = random.nextInt(3); strikes > 0; strikes--) {
       EntryId hit = EntryRot.inject(disk, random, mayRot);
       if (hit != null) {
-        world.note(id, hit + " is damaged on the disk of " + id);
+        world.note(id, hit + " is corrupt on the disk of " + id);
         safety.disk(id).rots(hit);
       }
     }

@@ -17,7 +17,7 @@ import io.raftctl.lab.testraft.network.Output;
 import io.raftctl.lab.testraft.network.Processes;
 import io.raftctl.lab.testraft.network.Programs;
 import io.raftctl.lab.testraft.wire.Packet;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.testraft.grpc;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Problem;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.raftctl.lab.testraft.mit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

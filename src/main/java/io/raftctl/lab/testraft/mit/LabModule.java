@@ -7,7 +7,7 @@ import io.raftctl.lab.Resources;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Processes;
 import io.raftctl.lab.testraft.network.Programs;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

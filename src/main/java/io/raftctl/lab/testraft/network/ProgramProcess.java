@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.testraft.judge.Finding;
-import io.raftctl.system.CommandMark;
-import io.raftctl.system.UserProgram;
+import io.raftctl.system.process.CommandMark;
+import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

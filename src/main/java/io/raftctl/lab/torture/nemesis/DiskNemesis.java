@@ -102,7 +102,7 @@ final class DiskNemesis {
     cluster.start(node);
     NodeProbe probe = NodeProbe.far(cluster.credentials());
     await(
-        "node " + node.id() + " did not restore its damaged files",
+        "node " + node.id() + " did not restore its corrupt files",
         () ->
             probe.status(node.address()).filter(it -> it.details().damage().isEmpty()).isPresent());
     return new Injection("flipped bits of stopped " + node.id(), flipped);

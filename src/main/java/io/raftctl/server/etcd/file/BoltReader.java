@@ -61,7 +61,7 @@ final class BoltReader {
             ? second
             : first;
     if (meta == null) {
-      throw damaged("both of its first pages are damaged");
+      throw damaged("both of its first pages are corrupt");
     }
     this.pageBytes = meta.getInt(PAGE_HEAD + 8);
     this.pages = meta.getLong(PAGE_HEAD + 40);

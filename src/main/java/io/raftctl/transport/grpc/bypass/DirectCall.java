@@ -14,7 +14,6 @@ import io.netty.buffer.ByteBufInputStream;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
-import io.raftctl.server.etcd.Listener;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.observed.Parallel;
-import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.process.ProcessIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +98,7 @@ class ClusterDirectoryTest {
     ClusterDirectory directory = new ClusterDirectory(folder);
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(directory::programOptions)
-        .withMessage(program + " is damaged");
+        .withMessage(program + " is corrupt");
 
     directory.writeProgram("cat", "lines");
     assertThat(directory.programOptions())

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.fuzz.Inputs;
 import io.raftctl.fuzz.Mutation;
-import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.process.ProcessIdentity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;

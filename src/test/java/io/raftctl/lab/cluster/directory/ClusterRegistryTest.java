@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
-import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.process.ProcessIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,0 +1,58 @@
+package io.raftctl.system.terminal;
+
+import io.raftctl.system.Libc;
+import io.raftctl.system.OperatingSystem;
+import io.raftctl.system.ProcFiles;
+import io.raftctl.system.Win32;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.file.Files;
+
+/// Tells which standard streams of this process are terminals. Java reports only whether both input
+/// and output are.
+public final class Terminals {
+  private static final int STD_INPUT_HANDLE = -10;
+  private static final int UTF_8_CODE_PAGE = 65001;
+
+  private Terminals() {}
+
+  public static boolean isInput() {
+    if (!OperatingSystem.WINDOWS.isCurrent()) {
+      return isTerminal(0);
+    }
+    try (Arena arena = Arena.ofConfined()) {
+      long input = Win32.call("GetStdHandle", STD_INPUT_HANDLE);
+      return Win32.callForInt("GetConsoleMode", input, arena.allocate(Integer.BYTES).address())
+          != 0;
+    }
+  }
+
+  /// Whether standard error is a terminal that understands escape sequences. Windows' console needs
+  /// a special mode for them.
+  public static boolean isError() {
+    return !OperatingSystem.WINDOWS.isCurrent() && isTerminal(2);
+  }
+
+  private static boolean isTerminal(int descriptor) {
+    try {
+      // The first call of the C library would delay a short command.
+      String device = Files.readSymbolicLink(ProcFiles.path("self/fd/" + descriptor)).toString();
+      return device.startsWith("/dev/pts/")
+          || device.startsWith("/dev/tty")
+          || device.equals("/dev/console");
+    } catch (IOException e) {
+      return Libc.call("isatty", descriptor) == 1;
+    }
+  }
+
+  /// Makes Windows' console show the output as UTF-8, until this process ends. The shell shares the
+  /// console, so it gets its code page back.
+  public static void useUtf8() {
+    int before = OperatingSystem.WINDOWS.isCurrent() ? Win32.callForInt("GetConsoleOutputCP") : 0;
+    if (before != 0 && before != UTF_8_CODE_PAGE) {
+      Win32.call("SetConsoleOutputCP", UTF_8_CODE_PAGE);
+      Runtime.getRuntime()
+          .addShutdownHook(new Thread(() -> Win32.call("SetConsoleOutputCP", before), "code page"));
+    }
+  }
+}
