@@ -118,7 +118,7 @@ final class ClientMoves {
   /// Clients work during random partitions, the first of which cuts off the leader. That exposes
   /// any bug that the other schedules miss, by chance.
   void randomPartitions() {
-    for (int round = 0; round < PARTITIONS; round++) {
+    for (int round = 0; round < cluster.randomRounds(PARTITIONS); round++) {
       int size = schedule.random().nextInt(1, schedule.majority);
       var side = round == 0 ? List.of(schedule.leader()) : schedule.shuffled().subList(0, size);
       network.allowOnly(packet -> side.contains(packet.from()) == side.contains(packet.to()));

@@ -116,7 +116,8 @@ final class RestartStage extends Schedule {
   ///
   /// Exposes any state that a restart loses, by chance.
   private void randomRestarts() {
-    for (String victim : List.of(leader(), follower(), shuffled().getFirst())) {
+    List<String> victims = List.of(leader(), follower(), shuffled().getFirst());
+    for (String victim : victims.subList(0, cluster.randomRounds(victims.size()))) {
       network.kill(victim);
       clients.work(1);
       network.start(List.of(victim));

@@ -256,7 +256,7 @@ final class SnapshotStage extends Schedule {
   ///
   /// Exposes wrong offsets into a compacted log, by chance.
   private void randomSnapshots() {
-    for (int round = 0; round < RANDOM_ROUNDS; round++) {
+    for (int round = 0; round < cluster.randomRounds(RANDOM_ROUNDS); round++) {
       String victim = round == 0 ? leader() : shuffled().getFirst();
       network.allowOnly(ALL.but(MessageMatcher.at(victim)));
       for (List<String> half : List.of(shuffled().subList(0, majority), network.nodes())) {

@@ -31,11 +31,17 @@ public final class TestedCluster {
   /// The longest election timeout that a program may have.
   private static final long TIMEOUT_MAX = 15 * SECOND;
 
+  /// With a longer election timeout, a run is shortened to stay within three minutes.
+  private static final long LONG_TIMEOUT = 1_200_000;
+
   /// The most times that a slow cluster gets more time to settle.
   private static final int ROUNDS_MAX = 10;
 
   /// A round of settling lasts this many election timeouts, plus [#ROUND_EXTRA_MICROS].
   private static final int ROUND_TIMEOUTS = 15;
+
+  /// The same with long timeouts, if the cluster has a leader.
+  private static final int SHORT_ROUND_TIMEOUTS = 8;
 
   private static final long ROUND_EXTRA_MICROS = 5 * SECOND;
 
@@ -116,6 +122,15 @@ public final class TestedCluster {
   /// Whether a leader has gone back by only one entry in each heartbeat.
   boolean repairsSlowly() {
     return repairsSlowly;
+  }
+
+  private boolean hasLongTimeouts() {
+    return timeoutMicros > LONG_TIMEOUT;
+  }
+
+  /// The rounds of a situation with random faults. Long timeouts leave time for only one.
+  int randomRounds(int usual) {
+    return hasLongTimeouts() ? 1 : usual;
   }
 
   /// The pause between two checks of a condition.
@@ -258,7 +273,7 @@ public final class TestedCluster {
     long since = network.now();
     int rounds = 0;
     while (!(followsElections() ? isSettled() : tryWrite())) {
-      if (network.now() - since > ROUND_TIMEOUTS * timeoutMicros + ROUND_EXTRA_MICROS) {
+      if (network.now() - since > roundMicros()) {
         if (++rounds == ROUNDS_MAX
             || !(tried.addAll(repairs(since, last)) || isOverloaded(since))) {
           throw new Diagnosis(this, network, since).finding();
@@ -269,6 +284,11 @@ public final class TestedCluster {
     for (String node : network.nodes()) {
       repairsSlowly |= slowRepairSteps(node, since) >= SLOW_REPAIR_STEPS;
     }
+  }
+
+  private long roundMicros() {
+    boolean isShort = hasLongTimeouts() && followsElections() && ledTerm() == term();
+    return (isShort ? SHORT_ROUND_TIMEOUTS : ROUND_TIMEOUTS) * timeoutMicros + ROUND_EXTRA_MICROS;
   }
 
   private long slowRepairSteps(String follower, long since) {

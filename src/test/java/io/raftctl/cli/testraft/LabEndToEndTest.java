@@ -210,6 +210,13 @@ class LabEndToEndTest {
             .replace("\"sync\"", "\"sync\"\n\t\"6.5840/tester1\""));
 
     run("-n 1 --stage restarts").assertExit(0);
+
+    write(
+        "tester1/persister.go",
+        PERSISTER.replace("package raft", "package tester").replace("SAVE", "Save")
+            + "func (p *Persister) OwnMethod() {}\n");
+    editLab("rf.save(data)", "rf.persister.OwnMethod()");
+    run("-n 1 --situation a-restart-of-all-nodes").assertExit(0);
   }
 
   @Test

@@ -101,6 +101,9 @@ final class GoCompiler {
             .map(error -> module.resolve(error.group(1)).normalize() + error.group(2))
             .orElse(String.join(" ", lines));
     return ClusterException.unavailable(
-        "the lab does not compile: " + first, "correct that, and run test-raft again");
+        "the lab does not compile: " + first,
+        output.contains("GOPROXY=off")
+            ? "raftctl downloads nothing, so run 'go mod download' in your lab first"
+            : "correct that, and run test-raft again");
   }
 }

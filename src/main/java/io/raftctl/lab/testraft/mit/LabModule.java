@@ -3,17 +3,21 @@ package io.raftctl.lab.testraft.mit;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.Resources;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Processes;
 import io.raftctl.lab.testraft.network.Programs;
 import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,6 +38,7 @@ public final class LabModule {
           "disk",
           "watchdog",
           "labrpc/labrpc",
+          "tester1/persister",
           "tester1/tester");
 
   private static final int ADAPTER_GO_VERSION = 13;
@@ -47,6 +52,8 @@ public final class LabModule {
 
   private static final Pattern HARNESS_CODE =
       Pattern.compile("\"testing\"|labrpc\\.MakeNetwork|\\brfsrv\\b|\\bRfproxy\\b");
+  private static final Pattern MISSING_IN_HARNESS =
+      Pattern.compile("(?:undefined: tester\\.|tester\\.Persister has no field or method )(\\w+)");
   private static final Pattern GO_VERSION = Pattern.compile("(?m)^go\\s+1\\.([0-9]+)");
   private static final String BYTE_ORDER_MARK = new String("\uFEFF".getBytes(UTF_8), ISO_8859_1);
 
@@ -69,9 +76,10 @@ public final class LabModule {
     Path raft = LabPackage.find(lab);
     Path module = Files.createDirectory(run.resolve("build")).toAbsolutePath();
     GoCompiler go = new GoCompiler(module);
-    new LabModule(raft, module, go).write();
+    LabModule copy = new LabModule(raft, module, go);
+    copy.write();
     Path program = module.resolve("node.exe"); // Windows needs the ending.
-    go.build(program, detectsRaces);
+    copy.compile(program, detectsRaces);
     UserProgram node =
         new UserProgram(List.of(program.toString()), Map.of("GORACE", "halt_on_error=1"), module);
     return new Processes(_ -> node, EnumSet.allOf(Feature.class), Processes.Stdout.MESSAGES, run);
@@ -89,6 +97,44 @@ public final class LabModule {
     }
     ApplyPauses.insert(module.resolve(imports.nameOf(raft)));
     writeGoMod(imports.hasLibrary());
+  }
+
+  /// Students add functions to the harness, such as methods of the persister. The files with those
+  /// are copied when the compiler asks for them, because the rest of the harness needs its network.
+  private void compile(Path program, boolean detectsRaces)
+      throws IOException, InterruptedException {
+    Set<Path> copied = new HashSet<>();
+    while (true) {
+      try {
+        go.build(program, detectsRaces);
+        return;
+      } catch (ClusterException e) {
+        Matcher missing = MISSING_IN_HARNESS.matcher(e.problem().message());
+        Path file = missing.find() ? harnessFileWith(missing.group(1)) : null;
+        if (file == null || !copied.add(file)) {
+          throw e;
+        }
+        Files.write(
+            module.resolve("tester1").resolve(file.getFileName()), Files.readAllBytes(file));
+      }
+    }
+  }
+
+  private @Nullable Path harnessFileWith(String name) throws IOException {
+    Path harness = raft.resolveSibling("tester1");
+    if (!Files.isDirectory(harness)) {
+      return null;
+    }
+    Pattern declaration =
+        Pattern.compile("(?m)^(func( \\(\\w+ \\*Persister\\))?|var|const|type) " + name + "\\b");
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(harness, "*.go")) {
+      for (Path file : files) {
+        if (declaration.matcher(Files.readString(file, ISO_8859_1)).find()) {
+          return file;
+        }
+      }
+    }
+    return null;
   }
 
   /// Keeps the student's language version, and the libraries that Go has in its cache.
