@@ -2,7 +2,6 @@ package io.raftctl.service.fault;
 
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.PassingDisk;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
