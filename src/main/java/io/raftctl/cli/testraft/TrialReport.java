@@ -51,6 +51,12 @@ final class TrialReport implements Trial.Listener {
     return folder;
   }
 
+  /// Separates this trial from the others of its command.
+  void printHeading(String text) {
+    lines.print("", "");
+    lines.print("run", text);
+  }
+
   @Override
   public void recognized() {
     var all =

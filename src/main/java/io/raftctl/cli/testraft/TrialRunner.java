@@ -64,9 +64,10 @@ final class TrialRunner {
   TrialReport run(long firstSeed, int runs) throws IOException, InterruptedException {
     for (int run = 0; run < runs && (worst == null || worst.trial().hasStarted()); run++) {
       failedPreparations = 0;
-      List<String> left = runTrial(firstSeed + run, null);
+      String heading = runs == 1 ? "" : "%d of %d".formatted(run + 1, runs);
+      List<String> left = runTrial(firstSeed + run, null, heading);
       while (selection.keepsGoing && !left.isEmpty()) {
-        left = runTrial(firstSeed + run, left);
+        left = runTrial(firstSeed + run, left, "continues with new nodes");
       }
     }
     return Objects.requireNonNull(worst);
@@ -79,10 +80,13 @@ final class TrialRunner {
 
   /// @param remaining null at the start of a run
   /// @return the situations after that of a finding; empty if no trial can get further
-  private List<String> runTrial(long seed, @Nullable List<String> remaining)
+  private List<String> runTrial(long seed, @Nullable List<String> remaining, String heading)
       throws IOException, InterruptedException {
     Prepared prepared = setup.prepare(seed);
     TrialReport output = prepared.output;
+    if (!heading.isEmpty()) {
+      output.printHeading(heading);
+    }
     Trial trial = output.trial();
     List<String> titles;
     try (Programs _ = prepared.programs) {

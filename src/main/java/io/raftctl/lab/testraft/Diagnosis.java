@@ -160,11 +160,14 @@ final class Diagnosis {
         return loss.get();
       } else if (refuses || call == null || call.isDone()) {
         String act = refuses ? " has refused each AppendEntries of " : " has not caught up with ";
-        return of(
-            Requirement.LOG_REPAIR,
-            leader,
-            node + act + leader + period(),
-            MessageMatcher.at(node));
+        Finding stall =
+            of(
+                Requirement.LOG_REPAIR,
+                leader,
+                node + act + leader + period(),
+                MessageMatcher.at(node));
+        // The last accepted request shows when the trouble began, and has often caused it.
+        return network.last(YES.from(node).answering(APPEND)).map(stall::with).orElse(stall);
       }
     }
     boolean commits =

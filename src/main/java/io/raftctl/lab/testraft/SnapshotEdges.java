@@ -73,6 +73,27 @@ final class SnapshotEdges {
     }
   }
 
+  /// A follower has compacted its whole log, and gets a request again whose entries end before its
+  /// snapshot.
+  ///
+  /// Exposes a follower that appends these entries, or computes a negative offset for them.
+  void lateRequestAfterSnapshot() {
+    String follower = stage.follower();
+    stage.clients.confirm(1);
+    Packet late =
+        stage.sent(ENTRIES.to(follower)).stream()
+            .findFirst()
+            .orElseThrow(() -> new Schedule.Missed("the leader sent no entry"));
+    stage.observe(List.of());
+    var _ = stage.compact(follower, List.of());
+    stage.observe(List.of());
+    // A follower that refuses heartbeats at its snapshot anyway would seem to have lost the entry.
+    if (network.last(MessageMatcher.REPLY.from(follower)).filter(MessageMatcher.YES).isPresent()) {
+      network.deliver(late);
+      stage.observe(List.of());
+    }
+  }
+
   /// The old leader has conflicting entries beyond the snapshot that it gets from the new one.
   ///
   /// Exposes a follower that keeps them (Figure 13, rule 7), or forgets the term of the snapshot.

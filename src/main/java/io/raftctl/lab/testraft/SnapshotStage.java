@@ -60,6 +60,8 @@ final class SnapshotStage extends Schedule {
         new Situation(
             "a request from before the snapshot", 3, knowsLogs, edges::requestBeforeSnapshot),
         new Situation(
+            "a late AppendEntries after a snapshot", 3, knowsLogs, edges::lateRequestAfterSnapshot),
+        new Situation(
             "a conflict behind the snapshot", 3, knowsLogs, edges::conflictBehindSnapshot),
         new Situation("a snapshot between two commands", 3, knowsLogs, this::snapshotWithinBatch),
         new Situation("a snapshot beside commands on applyCh", 3, knowsLogs, this::racingSnapshot)

@@ -246,8 +246,22 @@ public final class Trial {
     }
   }
 
-  /// A handler that fails explains a lack of progress better than the rule does.
+  /// Adds likely causes to the proof: a snapshot that the guilty node has installed between its
+  /// steps, and a failing handler if there is no progress.
   private Finding explained(Finding broken) {
+    if (!broken.proof().isEmpty()) {
+      long first = broken.proof().getFirst().micros();
+      long last = broken.proof().getLast().micros();
+      broken.with(
+          network.steps().stream()
+              .filter(step -> step.micros() > first && step.micros() < last)
+              .filter(
+                  step ->
+                      step instanceof Step.Snapshot it
+                          && it.use() == Step.Snapshot.Use.INSTALLS
+                          && it.node().equals(broken.node()))
+              .toList());
+    }
     boolean isAboutProgress =
         broken.rule().teaching().filter(Requirement.Teaching::isAboutProgress).isPresent();
     return isAboutProgress ? broken.with(network.lastHandlerFailure().stream().toList()) : broken;

@@ -69,7 +69,7 @@ public record Rpc(
           case HEARTBEAT_REPLY, OTHER -> "";
         };
     String title = kind == Kind.OTHER && hasSnapshot ? "InstallSnapshot" : kind.title;
-    return title + " term=" + term + fields;
+    return kind == Kind.OTHER && term == 0 ? title : title + " term=" + term + fields;
   }
 
   private String firstEntry(String name) {

@@ -66,6 +66,7 @@ public enum Bug {
   SNAPSHOT_CLEARS_LOG("stale-snapshot", Kind.LAB),
   SNAPSHOT_KEEPS_CONFLICTS("stale-snapshot", Kind.LAB),
   CONFIRMS_BEFORE_SNAPSHOT("stored-log", Kind.LAB),
+  APPENDS_COMPACTED_ENTRIES("truncate-at-conflict", Kind.LAB),
   GET_STATE_HIDES_LEADER("lab-contract", Kind.LAB),
   REPEATS_SNAPSHOT("log-repair", Kind.LAB),
   SENDS_NO_SNAPSHOT_WITH_EMPTY_LOG("log-repair", Kind.LAB),

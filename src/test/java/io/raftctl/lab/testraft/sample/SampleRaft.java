@@ -51,6 +51,9 @@ final class SampleRaft {
   private long leaderSeenMicros;
   private boolean isSnapshotRequested;
 
+  /// Whether the log ends with entries from before its snapshot, so that no request matches it.
+  private boolean hasBrokenLog;
+
   /// The stored log, while a bug has not saved the newer one.
   private List<JsonObject> logBeforeConflict;
 
@@ -327,11 +330,18 @@ final class SampleRaft {
     int index = body.getInt("prev_log_index");
     if (index < base()) {
       int end = index + body.getArray("entries", new JsonArray()).size();
+      if (has(Bug.APPENDS_COMPACTED_ENTRIES)
+          && index < end
+          && end < base()
+          && lastIndex() == base()) {
+        hasBrokenLog = true;
+      }
       return JsonData.of("success", true)
           .and("match_index", has(Bug.CONFIRMS_BEFORE_SNAPSHOT) ? end : base());
     }
     boolean matches =
-        index <= lastIndex()
+        !hasBrokenLog
+            && index <= lastIndex()
             && (termAt(index) == body.getInt("prev_log_term")
                 || has(Bug.IGNORES_TERM_OF_PREDECESSOR));
     if (!matches && !has(Bug.IGNORES_PREDECESSOR)) {
