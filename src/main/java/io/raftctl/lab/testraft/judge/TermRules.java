@@ -54,7 +54,7 @@ final class TermRules {
   private void requireTermOf(Packet earlier, Packet packet) {
     long term = earlier.term();
     if (packet.term() > 0 && packet.term() < term) {
-      String act = "went back from term %s to term %s";
+      String act = "had reached term %s, and then sent a message with term %s";
       throw Requirement.RISING_TERM
           .brokenBy(packet, act, term, packet.term())
           .after(earlier, killed, Requirement.STORED_VOTE);

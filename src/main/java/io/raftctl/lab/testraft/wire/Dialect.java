@@ -45,6 +45,11 @@ public final class Dialect {
   /// Whether a request has named an entry 0. A missing `prevLogIndex` then means "none", not 0.
   private boolean hasEntryZero;
 
+  /// Whether any entry has had a term, and whether one after the dummy entry has had none.
+  private boolean hasEntryTerms;
+
+  private boolean hasEntryWithoutTerm;
+
   public Dialect(FieldNames names) {
     this.names = names;
     this.inferred = new InferredFields(names);
@@ -62,8 +67,11 @@ public final class Dialect {
     return unknownFields;
   }
 
-  /// Describes a field that has had two different values in one message; empty if none has.
+  /// The reason why the messages can be read in two ways; empty if there is none.
   public Optional<String> ambiguity() {
+    if (hasEntryTerms && hasEntryWithoutTerm) {
+      return Optional.of("some entries have no term, so they may be markers instead of entries");
+    }
     return ambiguous.entrySet().stream()
         .findFirst()
         .map(
@@ -77,6 +85,7 @@ public final class Dialect {
     inferred = new FieldInference(packets, names).run();
     types.clear();
     fieldsByType.clear();
+    hasEntryWithoutTerm = false;
   }
 
   /// Whether a field of Figure 2 is still unknown, or is only inferred.
@@ -218,6 +227,10 @@ public final class Dialect {
       fields
           .entries()
           .forEach(entry -> log.add(new Position(fields.termOf(entry), previous + log.size())));
+      for (Position entry : log.subList(1, log.size())) {
+        hasEntryTerms |= entry.term() > 0;
+        hasEntryWithoutTerm |= entry.term() == 0 && entry.index() > 1;
+      }
     }
     return log;
   }

@@ -128,6 +128,19 @@ class DialectTest {
   }
 
   @Test
+  void markerAmongTheEntriesRaisesDoubt() {
+    Dialect reader = new Dialect(new FieldNames(""));
+    JsonData request =
+        JsonData.of("type", "append_entries").and("term", 2).and("prev_log_index", 5);
+
+    var _ = reader.read(request.and("entries", List.of(JsonData.of("term", 2))));
+    assertThat(reader.ambiguity()).isEmpty();
+
+    var _ = reader.read(request.and("entries", List.of(JsonData.of("term", -1))));
+    assertThat(reader.ambiguity().orElseThrow()).contains("markers");
+  }
+
+  @Test
   void refusalWithoutARetryIsNotInferredAsASuccess() {
     Dialect learner = new Dialect(new FieldNames(""));
     List<Packet> packets = new ArrayList<>();
