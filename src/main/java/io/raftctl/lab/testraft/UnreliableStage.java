@@ -133,6 +133,7 @@ final class UnreliableStage extends Schedule {
       network.lab().extendCalls(leader(), follower(), 0);
     }
     List<Packet> replies = sent(YES.from(follower()));
+    MessageMatcher confirmsAll = YES.answering(MessageMatcher.reaching(cluster.lastIndex()));
     if (replies.size() > 1) {
       network.deliver(replies.getLast()); // The next term must not begin with this matchIndex.
     }
@@ -142,7 +143,9 @@ final class UnreliableStage extends Schedule {
     elections.elect(leader(), allBut(follower()));
     elections.favor(leader(), almostMajority(), 0);
     clients.send(REPLACED_ENTRIES);
-    confirmLate(replies, List.of());
+    // The handlers run in any order, and an earlier reply must not lower matchIndex again.
+    confirmLate(replies.stream().filter(YES.but(confirmsAll)).toList(), allBut(leader()));
+    confirmLate(replies.stream().filter(confirmsAll).toList(), List.of());
   }
 
   /// Delivers each reply twice. If the leader then commits, the replies are part of the proof.
