@@ -24,6 +24,7 @@ final class SnapshotEdges {
   private final SnapshotStage stage;
   private final TestedCluster cluster;
   private final Network network;
+  private boolean hasProbedOffset;
 
   SnapshotEdges(SnapshotStage stage) {
     this.stage = stage;
@@ -36,6 +37,12 @@ final class SnapshotEdges {
   ///
   /// Exposes a follower that confirms such a request without storing its new entries.
   void requestBeforeSnapshot() {
+    if (!network.judge().logs().knowsOffset() && !hasProbedOffset) {
+      // If this situation runs alone, no election has shown yet how candidates number entries.
+      hasProbedOffset = true;
+      stage.elections.elect(stage.follower(), network.nodes());
+      throw new Schedule.Missed("the numbering of lastLogIndex was unknown");
+    }
     String follower = stage.follower();
     stage.observe(List.of()); // The follower must not take its snapshot at an earlier entry.
     network.allowOnly(ALL.but(ALL.from(follower)).but(SNAPSHOT).but(CAMPAIGN));

@@ -409,6 +409,17 @@ class TrialTest {
   }
 
   @Test
+  void missingProgressBehindUnreadMessagesIsUndecided() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Bug.NEVER_COMMITS), 300, 1);
+    programs.reportBacklog(1_000_000);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+
+    trial.run(List.of(Stage.REPLICATION), new Trial.Listener() {});
+
+    assertThat(trial.verdict()).isEqualTo(Result.UNDECIDED);
+  }
+
+  @Test
   void missingProgressOnAnOverloadedMachineIsUndecided() throws InterruptedException {
     var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
     Trial trial = new Trial(new Network(5, programs, new FieldNames("")), 1);

@@ -142,6 +142,11 @@ public final class GrpcPrograms implements Programs {
   }
 
   @Override
+  public long backlogMicros() {
+    return processes.backlogMicros();
+  }
+
+  @Override
   public Duration cpuTime(String node) {
     return processes.cpuTime(node);
   }

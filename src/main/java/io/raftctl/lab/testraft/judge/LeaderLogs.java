@@ -59,6 +59,11 @@ public final class LeaderLogs {
     return new Position(last.term(), last.index() + offset);
   }
 
+  /// Whether an election after the first entries has shown that difference.
+  public boolean knowsOffset() {
+    return !offsets.isEmpty();
+  }
+
   void sent(Packet append, Leaders leaders) {
     Position before = append.rpc().previous();
     for (Position entry : append.rpc().log()) {

@@ -31,7 +31,9 @@ public final class Leaders {
   /// The first message of the leader of each term.
   private final TreeMap<Long, Packet> firsts = new TreeMap<>();
 
-  private final List<Packet> requests = new ArrayList<>();
+  /// The first request for votes of each node in each term.
+  private final Map<String, Map<Long, Packet>> campaigns = new HashMap<>();
+
   private final List<Delivered> votes = new ArrayList<>();
 
   /// The first message of each term that has reached each node.
@@ -72,7 +74,7 @@ public final class Leaders {
   void campaigned(Packet request) {
     long term = request.term();
     boolean isFirst = of(term) == null && campaign(request).isEmpty();
-    requests.add(request);
+    campaigns.computeIfAbsent(request.from(), _ -> new HashMap<>()).putIfAbsent(term, request);
     if (isFirst
         && term > 1
         && request.rpc().last().term() == term
@@ -84,7 +86,7 @@ public final class Leaders {
 
   /// The first request for votes of the sender of a message, in its term.
   Optional<Packet> campaign(Packet sent) {
-    return requests.stream().filter(VOTE.from(sent.from()).inTerm(sent.term())).findFirst();
+    return Optional.ofNullable(campaigns.getOrDefault(sent.from(), Map.of()).get(sent.term()));
   }
 
   private Map<Long, Delivered> termArrivals(String node) {

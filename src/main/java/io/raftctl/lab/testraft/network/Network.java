@@ -46,7 +46,7 @@ public final class Network {
   private static final Duration BUSY_CPU_TIME = Duration.ofMillis(500);
 
   /// The machine is overloaded if one in [#OVERLOAD_ODDS] packets arrives this much later than
-  /// planned.
+  /// planned. The time before raftctl reads a line counts too.
   private static final long OVERLOAD_DELAY_MICROS = 50_000;
 
   private static final int OVERLOAD_ODDS = 4;
@@ -301,7 +301,7 @@ public final class Network {
   }
 
   private void arrive(Planned due) {
-    arrivals.put(now(), lastMicros - due.micros > OVERLOAD_DELAY_MICROS);
+    arrivals.put(now(), lastMicros - due.micros + programs.backlogMicros() > OVERLOAD_DELAY_MICROS);
     if (due.packet.is(due.isCopy ? allowed : allowed.but(DELIVERED))) {
       deliver(due.packet);
     }

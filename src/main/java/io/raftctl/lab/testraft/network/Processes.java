@@ -109,6 +109,12 @@ public final class Processes implements Programs {
   }
 
   @Override
+  public long backlogMicros() {
+    ProgramProcess.Line oldest = lines.peek();
+    return oldest == null ? 0 : (System.nanoTime() - oldest.printedNanos()) / 1_000;
+  }
+
+  @Override
   public Duration cpuTime(String node) {
     ProgramProcess process = running.get(node);
     return process == null ? Duration.ZERO : process.cpuTime();

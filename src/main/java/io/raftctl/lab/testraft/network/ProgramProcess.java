@@ -36,7 +36,7 @@ final class ProgramProcess {
   private static final long UNREAD_CHARS_MAX = 16 << 20;
   private static final long LOG_BYTES_MAX = 32 << 20;
 
-  record Line(ProgramProcess source, Reading output) {}
+  record Line(ProgramProcess source, long printedNanos, Reading output) {}
 
   /// Gives a line, or throws the finding with which the output has ended.
   interface Reading {
@@ -140,7 +140,7 @@ final class ProgramProcess {
   }
 
   private void reportEnd() {
-    lines.add(new Line(this, () -> fail(awaitEnd())));
+    lines.add(new Line(this, System.nanoTime(), () -> fail(awaitEnd())));
   }
 
   /// Adds a line to the messages of the run.
@@ -157,10 +157,10 @@ final class ProgramProcess {
     }
     if (!limit.isEmpty()) {
       Finding flood = line.refusal("exceeds " + limit, "send fewer and shorter lines");
-      lines.addFirst(new Line(this, () -> fail(flood)));
+      lines.addFirst(new Line(this, System.nanoTime(), () -> fail(flood)));
       return false;
     }
-    lines.add(new Line(this, () -> line));
+    lines.add(new Line(this, System.nanoTime(), () -> line));
     return true;
   }
 

@@ -49,6 +49,9 @@ public interface Programs extends AutoCloseable {
   /// Waits for the next line of any node; null if none comes up to that time.
   @Nullable Output read(long untilMicros);
 
+  /// The time for which the oldest unread line has waited.
+  long backlogMicros();
+
   /// The time since the start of the run.
   long micros();
 

@@ -39,6 +39,7 @@ public final class SimulatedPrograms implements Programs {
   private final Set<Feature> features =
       EnumSet.of(Feature.WRITES, Feature.ANSWERS, Feature.RESTARTS);
   private long stallMicros;
+  private long backlogMicros;
   private long startedMicros;
   private boolean isBusy;
   private long now;
@@ -81,6 +82,16 @@ public final class SimulatedPrograms implements Programs {
   public void delayStart(long micros, boolean usesCpu) {
     startedMicros = micros;
     isBusy = usesCpu;
+  }
+
+  /// Reports that each line has waited this long to be read.
+  public void reportBacklog(long micros) {
+    backlogMicros = micros;
+  }
+
+  @Override
+  public long backlogMicros() {
+    return backlogMicros;
   }
 
   @Override
