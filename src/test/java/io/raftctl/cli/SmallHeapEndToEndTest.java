@@ -8,6 +8,7 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -60,6 +61,7 @@ class SmallHeapEndToEndTest {
 
   /// Small values stay in the heap. With its session, the limit is reached after about 78,000 keys.
   @Test
+  @Soak
   void nodeRefusesWritesAtTheComputedLimitOfItsMemory() throws Exception {
     start("-Xmx64m " + Launcher.SHORT_LIVED);
     String value = "x".repeat(250);

@@ -11,6 +11,7 @@ import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.Soak;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ class TestRaftEndToEndTest {
   }
 
   @Test
+  @Soak
   void rightRaftPassesAllStages() throws Exception {
     ProcessRun run = run("-n 3 --durable -o json", SampleProgram.command(500));
 

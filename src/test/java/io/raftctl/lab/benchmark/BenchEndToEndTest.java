@@ -17,6 +17,7 @@ import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -146,7 +147,7 @@ class BenchEndToEndTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void startFailoverAndIdleAreMeasured() throws Exception {
     assertTimings(measure("start", "--runs", "1"), 1);
     assertTimings(measure("failover", "--runs", "2"), 2);
