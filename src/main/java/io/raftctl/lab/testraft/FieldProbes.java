@@ -15,6 +15,9 @@ final class FieldProbes {
   private static final long ELECTION_MICROS_MAX = 15 * TestedCluster.SECOND;
   private static final int WRITES = 3;
 
+  /// Only an election with a single candidate shows what a granted vote looks like.
+  private static final int ELECTIONS_MAX = 5;
+
   private final TestedCluster cluster;
   private final Network network;
 
@@ -26,19 +29,25 @@ final class FieldProbes {
   /// Requests of the first term arrive again in the next one, which shows what a refusal looks
   /// like.
   void probeElections() {
-    if (network.nodes().size() < 3
-        || (cluster.followsElections() && network.dialect().knows(Rpc.Kind.APPEND_REPLY))) {
+    if (network.nodes().size() < 3 || knowsAnswers()) {
       return;
     }
     network.inferFields();
-    long first = cluster.ledTerm();
-    if (first > 0 && network.dialect().knows(Rpc.Kind.VOTE) && replaceLeader()) {
+    for (int round = 0; round < ELECTIONS_MAX && (round == 0 || !knowsAnswers()); round++) {
+      long first = cluster.ledTerm();
+      if (first == 0 || !network.dialect().knows(Rpc.Kind.VOTE) || !replaceLeader()) {
+        return;
+      }
       for (MessageMatcher kind : List.of(VOTE, APPEND)) {
         network.last(kind.inTerm(first).to(cluster.leader())).ifPresent(network::deliver);
       }
       network.pass(cluster.reactionMicros());
       network.inferFields();
     }
+  }
+
+  private boolean knowsAnswers() {
+    return cluster.followsElections() && network.dialect().knows(Rpc.Kind.APPEND_REPLY);
   }
 
   /// A second round is needed if the last entry's index happens to equal its term.
