@@ -276,6 +276,9 @@ public final class Trial {
     if (rule.isAboutProgress() && network.isOverloaded(situationMicros)) {
       return Optional.of("this machine is overloaded, so try again when it is idle");
     }
+    if (rule.isAboutProgress() && network.has(Feature.LAB) && hasUnknownCalls()) {
+      return Optional.of("the program makes calls that are not in the paper");
+    }
     if (network.dialect().hasUnclearStatus() && RELYING_ON_REFUSALS.contains(broken.rule())) {
       return Optional.of(
           "the status of a reply has many values, so name those that mean success with --names");
@@ -284,6 +287,11 @@ public final class Trial {
       return doubtWithoutAnswers(broken).or(network.dialect()::ambiguity);
     }
     return network.dialect().ambiguity();
+  }
+
+  private boolean hasUnknownCalls() {
+    MessageMatcher unknown = MessageMatcher.OTHER.but(MessageMatcher.SNAPSHOT);
+    return network.last(unknown.and(packet -> packet.inReplyTo() == 0)).isPresent();
   }
 
   /// Without answers, only recognized messages show progress, and a write may have been malformed.

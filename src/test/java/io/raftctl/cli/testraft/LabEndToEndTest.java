@@ -94,7 +94,7 @@ class LabEndToEndTest {
         }()
       }
 
-      func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, ch chan ApplyMsg,
+      func Make(peers []*labrpc.ClientEnd, group, me int, persister *Persister, ch chan ApplyMsg,
         ownParameter string) *Raft {
         if _, err := os.OpenFile("own.log", os.O_CREATE|os.O_EXCL, 0600); err != nil {
           panic(err)

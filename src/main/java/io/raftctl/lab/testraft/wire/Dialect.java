@@ -5,6 +5,7 @@ import io.raftctl.lab.testraft.wire.Rpc.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +51,11 @@ public final class Dialect {
 
   private boolean hasEntryWithoutTerm;
 
+  /// The kinds of replies that have come with `in_reply_to`, and those that have come without it.
+  private final Set<Kind> pairedReplies = EnumSet.noneOf(Kind.class);
+
+  private final Set<Kind> unpairedReplies = EnumSet.noneOf(Kind.class);
+
   public Dialect(FieldNames names) {
     this.names = names;
     this.inferred = new InferredFields(names);
@@ -71,6 +77,9 @@ public final class Dialect {
   public Optional<String> ambiguity() {
     if (hasEntryTerms && hasEntryWithoutTerm) {
       return Optional.of("some entries have no term, so they may be markers instead of entries");
+    }
+    if (!Collections.disjoint(pairedReplies, unpairedReplies)) {
+      return Optional.of("requests get both a reply and an answer in a call of its own");
     }
     return ambiguous.entrySet().stream()
         .findFirst()
@@ -132,6 +141,9 @@ public final class Dialect {
     Kind kind = kind(fields, usual, hasInReplyTo);
     if (kind != Kind.OTHER) {
       types.putIfAbsent(kind, fields.type);
+      if (kind == Kind.VOTE_REPLY || kind == Kind.APPEND_REPLY) {
+        (hasInReplyTo ? pairedReplies : unpairedReplies).add(kind);
+      }
       fields.ambiguous.forEach(ambiguous::putIfAbsent);
       ambiguous.remove(Field.ENTRY_TERM); // Only entries have this field.
     }

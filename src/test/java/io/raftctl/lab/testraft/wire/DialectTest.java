@@ -141,6 +141,19 @@ class DialectTest {
   }
 
   @Test
+  void answerInACallOfItsOwnBesideAnEmptyReplyRaisesDoubt() {
+    Dialect reader = new Dialect(new FieldNames(""));
+
+    var _ = reader.read(JsonData.of("type", "vote_reply").and("term", 1).and("vote_granted", true));
+    assertThat(reader.ambiguity()).isEmpty();
+
+    var _ =
+        reader.read(
+            JsonData.of("type", "vote_reply").and("vote_granted", false).and("in_reply_to", 1));
+    assertThat(reader.ambiguity().orElseThrow()).contains("a call of its own");
+  }
+
+  @Test
   void refusalWithoutARetryIsNotInferredAsASuccess() {
     Dialect learner = new Dialect(new FieldNames(""));
     List<Packet> packets = new ArrayList<>();
