@@ -34,6 +34,8 @@ public final class TestedCluster {
   /// With a longer election timeout, a run is shortened to stay within three minutes.
   private static final long LONG_TIMEOUT = 1_200_000;
 
+  private static final long PAPER_TIMEOUT_MIN = 150_000;
+
   /// The most times that a slow cluster gets more time to settle.
   private static final int ROUNDS_MAX = 10;
 
@@ -122,6 +124,14 @@ public final class TestedCluster {
   /// Whether a leader has gone back by only one entry in each heartbeat.
   boolean repairsSlowly() {
     return repairsSlowly;
+  }
+
+  /// Whether the first terms have followed each other faster than the paper's shortest timeout.
+  /// Such candidates overload raftctl themselves.
+  boolean floodsWithElections() {
+    return ledTerm() == 0
+        && term() >= FIRST_LEADER_TERM_MAX
+        && network.now() / term() < PAPER_TIMEOUT_MIN;
   }
 
   private boolean hasLongTimeouts() {

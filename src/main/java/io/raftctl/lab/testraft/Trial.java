@@ -273,7 +273,9 @@ public final class Trial {
     if (rule == null) {
       return Optional.empty(); // The program has ended, or does not speak the protocol.
     }
-    if (rule.isAboutProgress() && network.isOverloaded(situationMicros)) {
+    if (rule.isAboutProgress()
+        && network.isOverloaded(situationMicros)
+        && !cluster.floodsWithElections()) {
       return Optional.of("this machine is overloaded, so try again when it is idle");
     }
     if (rule.isAboutProgress() && network.has(Feature.LAB) && hasUnknownCalls()) {
