@@ -120,6 +120,8 @@ class FullDiskEndToEndTest {
         .contains("has free disk space");
     assertThat(shell.awaitLeader()).isIn("2", "3");
 
+    // Two segments, these values and the margin for cleaning exceed the disk's first size.
+    disk.growTo(2 * MEGABYTES);
     disk.makeRoom();
     Await.until("node 1 has room", () -> !status().contains("diskFull"));
     transferToNode1();

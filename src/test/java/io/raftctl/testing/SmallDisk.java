@@ -74,6 +74,14 @@ public final class SmallDisk implements AutoCloseable {
     Files.delete(ballast());
   }
 
+  /// Enlarges the file system to this size.
+  public void growTo(int megabytes) throws IOException, InterruptedException {
+    ProcessRun.Order.of(
+            folder.getRoot(), "mount", "-o", "remount,size=" + megabytes + "m", folder.toString())
+        .run()
+        .assertExit(0);
+  }
+
   private Path ballast() {
     return folder.resolve("ballast");
   }
