@@ -72,6 +72,7 @@ public final class NodeLoop {
         new DiskSpaceGuard(
             store,
             snapshots.saver()::want,
+            snapshots.values()::isDiskFull,
             () ->
                 snapshots.values().isDiskFull()
                     || snapshots.received().lacksRoom()

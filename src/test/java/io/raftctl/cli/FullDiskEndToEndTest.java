@@ -120,9 +120,10 @@ class FullDiskEndToEndTest {
         .contains("has free disk space");
     assertThat(shell.awaitLeader()).isIn("2", "3");
 
-    // Two segments, these values and the margin for cleaning exceed the disk's first size.
-    disk.growTo(2 * MEGABYTES);
+    // Enough for two segments, these values and the margin for cleaning, but not for a third
+    // segment.
     disk.makeRoom();
+    disk.growTo(64);
     Await.until("node 1 has room", () -> !status().contains("diskFull"));
     transferToNode1();
     shell.assertOk("v\n", "get", "k");

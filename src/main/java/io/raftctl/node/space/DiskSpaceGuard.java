@@ -27,7 +27,8 @@ public final class DiskSpaceGuard {
 
   private final LogStore store;
   private final Runnable wantSnapshot;
-  private final BooleanSupplier valuesLackRoom;
+  private final BooleanSupplier valuesAreUnwritten;
+  private final BooleanSupplier dataLacksRoom;
 
   /// A received snapshot that cannot be installed until there is room, or null.
   private Input.@Nullable SnapshotReceived heldBack;
@@ -38,9 +39,15 @@ public final class DiskSpaceGuard {
   private int retries;
 
   /// @param wantSnapshot requests a snapshot as soon as possible
-  /// @param valuesLackRoom whether the disk is too full for more data, even if the log has space
-  public DiskSpaceGuard(LogStore store, Runnable wantSnapshot, BooleanSupplier valuesLackRoom) {
-    this.valuesLackRoom = valuesLackRoom;
+  /// @param valuesAreUnwritten whether applied values wait in the heap for space
+  /// @param dataLacksRoom whether the disk is too full for more data, even if the log has space
+  public DiskSpaceGuard(
+      LogStore store,
+      Runnable wantSnapshot,
+      BooleanSupplier valuesAreUnwritten,
+      BooleanSupplier dataLacksRoom) {
+    this.valuesAreUnwritten = valuesAreUnwritten;
+    this.dataLacksRoom = dataLacksRoom;
     this.store = store;
     this.wantSnapshot = wantSnapshot;
   }
@@ -68,7 +75,7 @@ public final class DiskSpaceGuard {
       demand = demand.andNewLog();
     }
     DiskSpace room = store.reserve(demand);
-    if (valuesLackRoom.getAsBoolean()) {
+    if (dataLacksRoom.getAsBoolean()) {
       room = room.onFullDisk();
     }
     if (!room.isShort() && !wasShort && !isLimited && !wasLimited) {
@@ -113,8 +120,14 @@ public final class DiskSpaceGuard {
     if (ticks >= RETRY_TICKS) {
       ticks = 0;
       retries++;
-      store.makeRoom();
-      if (valuesLackRoom.getAsBoolean()) {
+      // The values get the space first. Without them there is no snapshot, and the log cannot
+      // shrink.
+      if (valuesAreUnwritten.getAsBoolean()) {
+        store.compact(0); // Retries an earlier compaction.
+      } else {
+        store.makeRoom();
+      }
+      if (dataLacksRoom.getAsBoolean()) {
         var _ = store.removeSpares();
       }
       if (retries % SNAPSHOT_RETRIES == 0) {

@@ -30,8 +30,10 @@ class DiskSpaceGuardTest {
   private final LogStore log =
       DataDirectory.open(disk, "test", new NodeId("1"), 7, new LogOptions(SEGMENT, Runnable::run));
   private final List<String> requested = new ArrayList<>();
+  private boolean valuesAreUnwritten;
   private final DiskSpaceGuard room =
-      new DiskSpaceGuard(log, () -> requested.add("snapshot"), () -> false);
+      new DiskSpaceGuard(
+          log, () -> requested.add("snapshot"), () -> valuesAreUnwritten, () -> valuesAreUnwritten);
 
   /// Fills the disk: there is no prepared segment and no free space.
   private void fill() {
@@ -100,6 +102,20 @@ class DiskSpaceGuardTest {
   void spaceIsReservedForTheConfigurationThatTheCoreMayAppend() {
     fill(3);
     assertThat(reportsShort(room.reserveFor(List.of(new Input.Tick()), SEGMENT, false))).isTrue();
+  }
+
+  @Test
+  void logLeavesFreedSpaceToUnwrittenValues() {
+    fill();
+    valuesAreUnwritten = true;
+    reserve(List.of());
+    long used = disk.used();
+    disk.limit(Long.MAX_VALUE);
+    ticks(100);
+    assertThat(disk.used()).isEqualTo(used);
+
+    valuesAreUnwritten = false;
+    assertThat(reportsShort(ticks(100))).isFalse();
   }
 
   @Test
