@@ -522,7 +522,7 @@ complete -c raftctl -n '__raftctl_runs cert' -s o -l output -x -a 'text json' -d
 complete -c raftctl -n '__raftctl_runs cert' -l dir -x -a '(__fish_complete_directories)' -d 'Directory of the files (default: certs).'
 complete -c raftctl -n '__raftctl_runs cert' -l host -x -d 'The nodes'\'' host names and IP addresses.'
 complete -c raftctl -n '__raftctl_runs cert' -l client -d 'Issue client certificates instead of node certificates.'
-complete -c raftctl -n '__raftctl_runs cert' -l role -x -a 'read write operate break metrics' -d 'Client roles: read, write, operate or break (default: write).'
+complete -c raftctl -n '__raftctl_runs cert' -l role -x -a 'read write operate break metrics' -d 'read, write, operate, break or metrics (default: write).'
 complete -c raftctl -n '__raftctl_runs cert' -l days -x -d 'Validity in days (default: 365).'
 complete -c raftctl -n '__raftctl_runs cert' -a 'init issue ls renew'
 

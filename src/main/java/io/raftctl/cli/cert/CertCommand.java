@@ -44,7 +44,7 @@ public final class CertCommand extends Subcommand {
           "--role",
           "ROLE,...",
           ClientRole.texts(),
-          "Client roles: read, write, operate or break (default: write).");
+          "read, write, operate, break or metrics (default: write).");
   private final OptionSpec days = syntax.integer("--days", "N", "Validity in days (default: 365).");
 
   @Override

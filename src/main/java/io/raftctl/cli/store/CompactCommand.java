@@ -22,7 +22,7 @@ public final class CompactCommand extends Subcommand {
     return """
     Delete the values that keys had before a revision.
 
-    The current values stay. The store also forgets the oldest revisions by itself.
+    The current values stay. A node with a limited history also compacts it by itself.
 
     Exit code 1: the revision does not exist, or was compacted before.
 
