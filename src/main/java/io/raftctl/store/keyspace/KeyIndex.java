@@ -89,14 +89,22 @@ final class KeyIndex {
   }
 
   /// The last position whose key is not after this one, judged by the heads alone. So it may be
-  /// wrong, but it reads no key, and has no branch that the processor could mispredict.
+  /// wrong, but it reads no key, and has no branch that the processor could mispredict. Equal heads
+  /// need a real search; they are common in the root, whose keys share no prefix.
   int guess(Bytes key) {
     long head = head(key.shared(), prefixLength) >>> 1;
     int above = 0;
     for (long each : heads) {
       above += (int) ((head - (each >>> 1)) >>> 63);
     }
-    return Math.max(0, heads.length - above - 1);
+    int at = Math.max(0, heads.length - above - 1);
+    return at > 0 && (heads[at - 1] >>> 1) == head ? floor(key) : at;
+  }
+
+  /// The last position whose key is not after this one, or else the first position.
+  int floor(Bytes key) {
+    int found = find(key);
+    return found >= 0 ? found : Math.max(0, -found - 2);
   }
 
   /// Reads something from each cache line of the heads.

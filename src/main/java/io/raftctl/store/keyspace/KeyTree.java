@@ -90,16 +90,10 @@ final class KeyTree {
     return (KeyTree) slots[at];
   }
 
-  /// The slot of a branch in which a key is, or would be.
-  private int slotOf(Bytes key) {
-    int found = index.find(key);
-    return found >= 0 ? found : Math.max(0, -found - 2);
-  }
-
   @Nullable KeyValue get(Bytes key) {
     KeyTree node = this;
     while (!node.isLeaf()) {
-      node = node.child(node.slotOf(key));
+      node = node.child(node.index.floor(key));
     }
     int at = node.index.find(key);
     return at < 0 ? null : (KeyValue) node.slots[at];
@@ -151,7 +145,7 @@ final class KeyTree {
     if (isLeaf()) {
       return changedLeaf(pair);
     }
-    int at = slotOf(pair.key());
+    int at = index.floor(pair.key());
     KeyTree old = child(at);
     KeyTree now = old.changed(pair);
     if (now.slots.length > SLOTS_MAX) {
@@ -228,7 +222,7 @@ final class KeyTree {
       int found = index.find(key);
       return found >= 0 ? found : -found - 1;
     }
-    int slot = slotOf(key);
+    int slot = index.floor(key);
     int before = 0;
     for (int at = 0; at < slot; at++) {
       before += child(at).size;

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,5 +80,15 @@ class KeyTreeTest {
     assertThat(sizeMax).isGreaterThan(KeyTree.SLOTS_MAX * KeyTree.SLOTS_MAX);
     versions.forEach(
         (old, pairs) -> assertThat(List.copyOf(old.in(KeyRange.ALL))).isEqualTo(pairs));
+  }
+
+  @Test
+  void prefetchFindsKeysThatDifferOnlyAfterTheirHeads() {
+    KeyIndex root =
+        KeyIndex.of(
+            Stream.of("a", "registry/1", "registry/3", "registry/5")
+                .map(key -> Bytes.of(key).shared())
+                .toArray(byte[][]::new));
+    assertThat(root.guess(Bytes.of("registry/2"))).isEqualTo(1);
   }
 }
