@@ -182,7 +182,11 @@ public final class LazyMessage {
   /// @param element called twice for each value: now for the length, and later for the bytes
   private static <T> LazyMessage repeated(
       int number, List<T> values, Function<? super T, LazyMessage> element) {
-    Function<T, LazyMessage> field = value -> element.apply(value).asField(number);
+    Function<T, LazyMessage> field =
+        value ->
+            value instanceof ShortMessage message
+                ? ofShort(number, message)
+                : element.apply(value).asField(number);
     if (values.size() == 1) {
       return field.apply(values.getFirst());
     }
@@ -194,6 +198,29 @@ public final class LazyMessage {
       readsDisk |= one.readsDisk;
     }
     return new LazyMessage(length, null, MessageView.mapped(values, field), readsDisk);
+  }
+
+  /// The message that has a short one as its only field.
+  private static LazyMessage ofShort(int number, ShortMessage message) {
+    int inner = message.length();
+    int length =
+        CodedOutputStream.computeTagSize(number)
+            + CodedOutputStream.computeUInt32SizeNoTag(inner)
+            + inner;
+    Supplier<ByteBuffer> encoded =
+        () -> {
+          byte[] bytes = new byte[length];
+          try {
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(inner);
+            message.writeTo(out);
+          } catch (IOException e) {
+            throw new AssertionError("the array has the computed size", e);
+          }
+          return ByteBuffer.wrap(bytes);
+        };
+    return new LazyMessage(length, encoded, List.of(), message.readsDisk());
   }
 
   /// Whether the thread that serves the sockets must leave the [#reader] to another one.

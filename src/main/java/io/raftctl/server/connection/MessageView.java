@@ -13,8 +13,8 @@ import java.util.function.Function;
 /// of gRPC may send it in place of the message.
 ///
 /// @param rest the message without these fields
-/// @param lateFields their content by their numbers: messages, views or [LargeValue]s; one element
-///   if the field is not repeated
+/// @param lateFields their content by their numbers: messages, views, [ShortMessage]s or
+///   [LargeValue]s; one element if the field is not repeated
 public record MessageView(Message rest, SortedMap<Integer, List<?>> lateFields) {
   /// A list up to this length is not worth a view.
   public static final int SHORT_LIST_MAX = 64;

@@ -139,6 +139,9 @@ final class StoreReplies {
 
   /// The same without a read from the disk.
   static Object eventOrView(KeyChange event) {
+    if (ShortPair.fits(event.pair()) && ShortPair.fits(event.previous())) {
+      return new ShortEvent(event);
+    }
     if (!event.hasLargeValue()) {
       return event(event);
     }
@@ -154,6 +157,9 @@ final class StoreReplies {
   }
 
   private static Object keyValueOrView(io.raftctl.store.request.KeyValue pair) {
+    if (ShortPair.fits(pair)) {
+      return new ShortPair(pair);
+    }
     LargeValue value = pair.largeValue();
     return value != null
         ? new MessageView(

@@ -13,6 +13,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.server.connection.MessageView;
+import io.raftctl.server.connection.ShortMessage;
 import io.raftctl.statemachine.LargeValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,6 +153,8 @@ public final class JsonMessages {
       if (element instanceof ByteString bytes) {
         printBase64(bytes.newInput(), text.append('"'));
         text.append('"');
+      } else if (element instanceof ShortMessage message) {
+        print(message.toMessage(), text);
       } else if (element instanceof LargeValue large) {
         printBase64(large.open(), text.append('"'));
         text.append('"');
