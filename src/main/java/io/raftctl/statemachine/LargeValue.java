@@ -9,6 +9,9 @@ import java.nio.ByteBuffer;
 /// Any thread may read it, but a read may wait for the disk. So neither the loop's thread nor the
 /// one that serves the sockets reads a value that is part of the state.
 public interface LargeValue {
+  /// A value up to this length stays in the heap until it is far back in the history.
+  int SMALL_BYTES_MAX = 256;
+
   int length();
 
   /// The content, which must not be changed.

@@ -237,6 +237,11 @@ public final class KeyValueStore implements StoreMachine {
   }
 
   @Override
+  public void usePacked(State same) {
+    replace((KeySpace) same);
+  }
+
+  @Override
   public void discardState() {
     restore(KeySpace.EMPTY);
   }

@@ -54,6 +54,8 @@ public final class SnapshotSaver {
   /// Null for a program, which has no commands that are known to free space.
   private final @Nullable StoreMachine keys;
 
+  private final @Nullable HistoryPacker packer;
+
   /// The defragmentations for which the next turn takes the state.
   private final Queue<CompletableFuture<Void>> defragmentations = new ConcurrentLinkedQueue<>();
 
@@ -108,6 +110,7 @@ public final class SnapshotSaver {
       Snapshots.Environment environment,
       Consumer<String> report) {
     this.keys = keys;
+    this.packer = keys == null ? null : new HistoryPacker(keys, values, environment.saving());
     this.space = new FreeSpace(values.files().disk(), values.options().fileBytes());
     this.policy = new SpacePolicy(space, values);
     this.storage = storage;
@@ -132,7 +135,7 @@ public final class SnapshotSaver {
       policy.entriesApplied();
       measureSpaceAfter(newBytes);
     }
-    if (saving) {
+    if (saving || (packer != null && !packer.tryFinish())) {
       return;
     }
 
@@ -153,6 +156,8 @@ public final class SnapshotSaver {
           });
     } else if (wanted || isSpaceWanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
       beginJob(state);
+    } else if (packer != null && !space.isNearlyFull()) {
+      packer.startIfDue();
     }
   }
 
@@ -269,6 +274,9 @@ public final class SnapshotSaver {
   public void tick() {
     isUpkeepDue |= ++ticks % UPKEEP_TICKS == 0;
     policy.tick(saving || isSpaceWanted);
+    if (packer != null) {
+      packer.tick();
+    }
     if (hasFreedSpace && policy.isLogOverdue()) {
       environment.inbox().accept(new Input.CompactLog());
     }

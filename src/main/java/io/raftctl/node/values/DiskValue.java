@@ -11,31 +11,26 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A large value: first in the heap, then in a value file, and later perhaps in another one. All
-/// versions of the store share this object, so a move changes none of them.
-final class DiskValue implements LargeValue {
+/// A value that belongs into a value file, and may move to another one. All versions of the store
+/// share its place, so a move changes none of them.
+abstract class DiskValue implements LargeValue {
   private final ValueStore store;
   private final int length;
 
-  /// The content until it is written; null afterwards. The two fields below are set before that.
-  private volatile byte @Nullable [] unwritten;
+  DiskValue(ValueStore store, int length) {
+    this.store = store;
+    this.length = length;
+  }
+
+  /// The content until it is written; null afterwards.
+  abstract byte @Nullable [] unwritten();
 
   /// The number of the file in the upper half, and the offset in the lower one.
-  private volatile long position;
+  abstract long position();
 
-  private int checksum;
+  abstract int checksum();
 
-  DiskValue(ValueStore store, byte[] content) {
-    this.store = store;
-    this.length = content.length;
-    this.unwritten = content;
-  }
-
-  DiskValue(ValueStore store, ValuePlace place) {
-    this.store = store;
-    this.length = place.length();
-    moveTo(place);
-  }
+  abstract void setPlace(long position, int checksum);
 
   @Override
   public int length() {
@@ -43,36 +38,38 @@ final class DiskValue implements LargeValue {
   }
 
   boolean isWritten() {
-    return unwritten == null;
+    return unwritten() == null;
   }
 
   /// The number of its file; 0 until it is written.
   int file() {
-    return (int) (position >>> Integer.SIZE);
+    return (int) (position() >>> Integer.SIZE);
   }
 
   ValuePlace place() {
     assert isWritten() : "only a written value has a place";
-    long now = position;
-    return new ValuePlace((int) (now >>> Integer.SIZE), (int) now, length, checksum);
+    long now = position();
+    return new ValuePlace((int) (now >>> Integer.SIZE), (int) now, length, checksum());
   }
 
   /// Called once the value can be read at this place.
   void moveTo(ValuePlace place) {
-    checksum = place.checksum();
-    position = (long) place.file() << Integer.SIZE | place.offset();
-    unwritten = null;
+    setPlace((long) place.file() << Integer.SIZE | place.offset(), place.checksum());
   }
 
   @Override
   public byte[] read() {
-    byte[] content = unwritten;
-    return content != null ? content : fromFile(ValueReader::read);
+    byte[] content = unwritten();
+    if (content != null) {
+      return content;
+    }
+    return fromFile(
+        length <= store.options().smallBytesMax() ? ValueReader::readSmall : ValueReader::read);
   }
 
   @Override
   public void readInto(ByteBuffer target) {
-    byte[] content = unwritten;
+    byte[] content = unwritten();
     if (content != null) {
       target.put(content);
     } else {
@@ -86,7 +83,7 @@ final class DiskValue implements LargeValue {
 
   @Override
   public InputStream open() {
-    byte[] content = unwritten;
+    byte[] content = unwritten();
     return content != null ? new ByteArrayInputStream(content) : fromFile(ValueReader::open);
   }
 

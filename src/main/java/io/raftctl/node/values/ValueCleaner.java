@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,12 @@ final class ValueCleaner {
   /// Values that have survived a cleaning change seldom, so they get files of their own.
   private final ValueWriter writer;
 
+  /// The values of a state. A list of them would take as much memory as a packed history does.
+  @FunctionalInterface
+  interface LiveValues {
+    void forEach(Consumer<DiskValue> action);
+  }
+
   private record Usage(int file, long bytes, long liveBytes) {
     long unusedBytes() {
       return Math.max(0, bytes - liveBytes);
@@ -60,7 +67,7 @@ final class ValueCleaner {
 
   /// See [ValueStore#clean]. A corrupt value stays in its place, and so do all values once the disk
   /// is full.
-  ValueStore.Cleaned clean(List<DiskValue> live, long round, Cleaning cleaning, long budgetBytes)
+  ValueStore.Cleaned clean(LiveValues live, long round, Cleaning cleaning, long budgetBytes)
       throws IOException {
     SortedMap<Integer, Long> liveBytes = liveBytes(live);
     List<Usage> candidates = new ArrayList<>();
@@ -104,7 +111,7 @@ final class ValueCleaner {
   }
 
   /// @return the last value that remains in the file; null if none does
-  private @Nullable ValuePlace emptyEnd(List<DiskValue> live, int file, long budgetBytes) {
+  private @Nullable ValuePlace emptyEnd(LiveValues live, int file, long budgetBytes) {
     List<DiskValue> values = inFileOrder(live, number -> number == file);
     int kept = values.size();
     for (long bytesLeft = budgetBytes;
@@ -121,15 +128,18 @@ final class ValueCleaner {
   }
 
   /// The values of some files, in the order in which the operating system reads ahead.
-  private static List<DiskValue> inFileOrder(List<DiskValue> live, IntPredicate isChosen) {
-    return live.stream()
-        .filter(value -> isChosen.test(value.file()))
-        .distinct()
-        .sorted(Comparator.comparing(DiskValue::place))
-        .toList();
+  private static List<DiskValue> inFileOrder(LiveValues live, IntPredicate isChosen) {
+    List<DiskValue> chosen = new ArrayList<>();
+    live.forEach(
+        value -> {
+          if (isChosen.test(value.file())) {
+            chosen.add(value);
+          }
+        });
+    return chosen.stream().distinct().sorted(Comparator.comparing(DiskValue::place)).toList();
   }
 
-  private static SortedMap<Integer, Long> liveBytes(List<DiskValue> live) {
+  private static SortedMap<Integer, Long> liveBytes(LiveValues live) {
     SortedMap<Integer, Long> bytes = new TreeMap<>();
     live.forEach(value -> bytes.merge(value.file(), (long) value.length(), Long::sum));
     return bytes;

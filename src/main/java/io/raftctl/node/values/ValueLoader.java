@@ -63,7 +63,7 @@ public final class ValueLoader {
   }
 
   private LargeValue valueAt(ValuePlace place) {
-    DiskValue value = new DiskValue(store, place);
+    DiskValue value = new SingleValue(store, place);
     store.loaded(value, true);
     return value;
   }
@@ -78,7 +78,7 @@ public final class ValueLoader {
         DiskValue value = leavesValuesInPlace ? inPlace(reader, length) : null;
         if (value == null) {
           byte[] content = FieldFormat.bytes(length, this).shared();
-          value = new DiskValue(store, content);
+          value = new SingleValue(store, content);
           batch.add(value, content);
         }
         store.loaded(value, false);
@@ -95,7 +95,7 @@ public final class ValueLoader {
       ownFile = store.files().nextNumber();
       newFiles.add(ownFile);
     }
-    return new DiskValue(store, reader.skipValue(ownFile, length));
+    return new SingleValue(store, reader.skipValue(ownFile, length));
   }
 
   /// Whether the snapshot has contained large values, which are now on the disk twice.

@@ -1,9 +1,12 @@
 package io.raftctl.node.values;
 
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.store.keyspace.HistoryPacking;
+
 /// How a node divides its store between the heap and the disk. Nodes of a cluster may differ in
 /// these options, because no reply depends on them.
 ///
-/// @param smallBytesMax a value up to this length stays in the heap
+/// @param smallBytesMax a value up to this length stays in the heap until its history is packed
 /// @param fileBytes a value file of this size gets no more values
 /// @param unwrittenBytesMax commands wait while so many bytes of large values are not written yet
 /// @param oldStateBytesMax a state that takes more of the heap is discarded before a received
@@ -16,11 +19,11 @@ public record ValueOptions(
     long unwrittenBytesMax,
     long oldStateBytesMax,
     int inPlaceBytesMax) {
-  public static final int SMALL_BYTES_MAX = 256;
 
   private static final int FILE_BYTES = 32 << 20;
   private static final long UNWRITTEN_BYTES_MAX = 16 << 20;
   private static final int BATCH_BYTES_MAX = 256 << 10;
+  private static final int PACKED_CHUNKS = 128;
 
   /// Options with which a received snapshot may be as long as the offsets in a value file allow.
   public ValueOptions(
@@ -31,12 +34,27 @@ public record ValueOptions(
   /// The options of a production node.
   public static ValueOptions forHeap(long heapBytes) {
     long unwrittenBytesMax = Math.min(UNWRITTEN_BYTES_MAX, heapBytes / 32);
-    return new ValueOptions(SMALL_BYTES_MAX, FILE_BYTES, unwrittenBytesMax, heapBytes / 8);
+    return new ValueOptions(
+        LargeValue.SMALL_BYTES_MAX, FILE_BYTES, unwrittenBytesMax, heapBytes / 8);
   }
 
   /// False if all values stay in the heap.
   public boolean hasFiles() {
     return smallBytesMax < Integer.MAX_VALUE;
+  }
+
+  /// A value up to this length stays in the heap even in a packed history, because its place in a
+  /// file would take about as much.
+  public int shortBytesMax() {
+    return smallBytesMax / 8;
+  }
+
+  /// A production node packs 8,192 events at a time. It packs no history that is within the default
+  /// limit of 1,024 chunks. A simulated node has tiny files, and packs each chunk.
+  public HistoryPacking.Limits packing() {
+    int batch = fileBytes / (FILE_BYTES / PACKED_CHUNKS);
+    return new HistoryPacking.Limits(
+        hasFiles() ? 9 * batch : Integer.MAX_VALUE, 2 * batch, Math.max(1, batch));
   }
 
   /// The values of one write have about this size.

@@ -10,8 +10,9 @@ import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
+import io.raftctl.store.keyspace.HistoryPacking;
+import io.raftctl.store.request.KeyChange;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -99,7 +100,7 @@ public final class ValueStore implements Values, AutoCloseable {
 
   @Override
   public @Nullable LargeValue wrap(byte[] value) {
-    return value.length > options.smallBytesMax() ? new DiskValue(this, value) : null;
+    return value.length > options.smallBytesMax() ? new SingleValue(this, value) : null;
   }
 
   @Override
@@ -210,6 +211,13 @@ public final class ValueStore implements Values, AutoCloseable {
     return count;
   }
 
+  /// Stores the previous values of events that are being packed. It waits for the disk. They must
+  /// enter the state before the next [#beginRound], or never.
+  public HistoryPacking.StoredValues pack(List<KeyChange> events) throws NoRoomException {
+    isUsed = true;
+    return ValueTable.of(events, this, new ValueBatch(writer, options));
+  }
+
   /// The moment at which the node takes its state for a snapshot.
   ///
   /// @param number as in [ValueFiles#beginRound]
@@ -231,9 +239,11 @@ public final class ValueStore implements Values, AutoCloseable {
     Set<Integer> needed = new TreeSet<>(ofCheckpoints);
     synchronized (batch) {
       Set<DiskValue> live = new LinkedHashSet<>();
-      for (DiskValue value : valuesOf(state)) {
-        var _ = value.isWritten() ? needed.add(value.file()) : live.add(value);
-      }
+      valuesOf(state)
+          .forEach(
+              value -> {
+                var _ = value.isWritten() ? needed.add(value.file()) : live.add(value);
+              });
       dropUnwritten(live, round.lastKept);
       files.keepOnly(needed, round.number);
     }
@@ -276,12 +286,12 @@ public final class ValueStore implements Values, AutoCloseable {
     return numbers;
   }
 
-  private List<DiskValue> valuesOf(StateMachine.State state) {
-    List<DiskValue> all = new ArrayList<>();
-    if (isUsed) {
-      state.forEachLargeValue(value -> all.add((DiskValue) value));
-    }
-    return all;
+  private ValueCleaner.LiveValues valuesOf(StateMachine.State state) {
+    return action -> {
+      if (isUsed) {
+        state.forEachLargeValue(value -> action.accept((DiskValue) value));
+      }
+    };
   }
 
   /// Returns once all written values survive a crash.

@@ -2,6 +2,7 @@
 ///
 /// ```
 /// a put is applied -> DiskValue, in the heap -> ValueStore appends it to a value file
+/// the history is packed -> ValueTable appends its small values too
 /// a snapshot is due -> ValueCleaner empties sparse files -> a checkpoint refers to the values
 /// a snapshot is read -> ValueLoader: references, or values that it writes to files
 /// a read fails -> CorruptValues -> the service layer finds a copy, in a log or at a peer

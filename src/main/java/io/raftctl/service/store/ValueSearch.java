@@ -44,9 +44,9 @@ public final class ValueSearch {
     }
     if (wanted.size() > VALUES_MAX
         || wanted.stream().skip(1).mapToLong(LostValue::length).sum() > BYTES_MAX
-        || wanted.stream().anyMatch(it -> it.length() <= values.options().smallBytesMax())) {
+        || wanted.stream().anyMatch(it -> it.length() <= values.options().shortBytesMax())) {
       throw RequestException.invalid(
-          "ask only for large values, and for at most %d with %d bytes"
+          "ask only for values of value files, and for at most %d with %d bytes"
               .formatted(VALUES_MAX, BYTES_MAX));
     }
     KeySpace keys = (KeySpace) store.state();

@@ -25,6 +25,9 @@ public final class ValueReader implements AutoCloseable {
   /// The open files by number. Entries are added and removed only while this object is locked.
   private final Map<Integer, Disk.File> files = new ConcurrentSkipListMap<>();
 
+  private final RecentPages recent =
+      new RecentPages((file, offset, target) -> shared(file).read(target, offset));
+
   private boolean isClosed;
 
   public ValueReader(Disk disk) {
@@ -39,6 +42,12 @@ public final class ValueReader implements AutoCloseable {
       throw new CorruptValueException(disk, place, MISMATCH);
     }
     return value;
+  }
+
+  /// The same for a value whose neighbours may be read next.
+  public byte[] readSmall(ValuePlace place) throws IOException {
+    byte[] value = recent.find(place);
+    return value != null ? value : read(place);
   }
 
   /// Appends values to a buffer. Values that follow each other in a file take one read together.

@@ -1,5 +1,6 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.statemachine.LargeValue;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.pcollections.TreePMap;
 
 /// The events since the compacted revision, in chunks. It is immutable.
@@ -14,6 +16,7 @@ import org.pcollections.TreePMap;
 /// A read at an old revision begins with the keys of the next checkpoint, or with the newest keys,
 /// and undoes the events in between. Checkpoints are rare, because each one keeps the nodes of the
 /// tree that have changed since the previous one. So an event costs little more than its old value.
+/// A node moves the older events of a long history into a [PackedHistory].
 ///
 /// A chunk begins where the previous one ends, except after a restore: the revisions that it has
 /// skipped are a gap between two chunks.
@@ -23,6 +26,7 @@ import org.pcollections.TreePMap;
 ///
 /// @param full all chunks but the last, by the revision at which they begin
 /// @param open the last chunk, which takes the next events
+/// @param packed the events of the chunks that begin before its end
 /// @param checkpoints all keys at some revisions. Nodes may have different ones
 /// @param recentEvents the number of events since the last checkpoint
 /// @param bytes the size of all chunks, see [Chunk#bytes]
@@ -31,6 +35,7 @@ import org.pcollections.TreePMap;
 record KeyHistory(
     TreePMap<Long, Chunk> full,
     Chunk open,
+    PackedHistory packed,
     TreePMap<Long, KeyTree> checkpoints,
     int recentEvents,
     long bytes,
@@ -61,18 +66,21 @@ record KeyHistory(
   private static final long EVENT_HEAP_BYTES = 250;
 
   /// @param start the revision at which the chunk begins
-  /// @param events the events after that revision
+  /// @param end the last revision whose keys the chunk has
+  /// @param events the events between the two; empty once they are packed
   /// @param bytes the estimated memory that is used only for the history: that of the events and
   ///   the previous values
-  /// @param heapBytes the computed size of the events and the previous values in the heap
-  record Chunk(long start, EventList events, long bytes, long heapBytes) {
+  /// @param heapBytes the computed size of the events and the previous values in the heap. Packing
+  ///   does not change it, because a node needs this much to load a snapshot
+  /// @param largeBytes the length of the previous values of `events` that are outside the heap
+  record Chunk(
+      long start, long end, EventList events, long bytes, long heapBytes, long largeBytes) {
     static Chunk startingAt(long start) {
-      return new Chunk(start, EventList.EMPTY, 0, 0);
+      return new Chunk(start, start, EventList.EMPTY, 0, 0, 0);
     }
 
-    /// The last revision whose keys the chunk has.
-    long end() {
-      return events.isEmpty() ? start : events.get(events.size() - 1).revision();
+    Chunk withoutEvents() {
+      return new Chunk(start, end, EventList.EMPTY, bytes, heapBytes, 0);
     }
 
     boolean isFull() {
@@ -80,12 +88,18 @@ record KeyHistory(
     }
 
     Chunk with(List<KeyChange> more) {
-      long inHeap = heapBytes;
+      long inHeap = heapBytes + EVENT_HEAP_BYTES * more.size();
+      long large = largeBytes;
       for (KeyChange event : more) {
         KeyValue old = event.previous();
-        inHeap += EVENT_HEAP_BYTES + (old == null ? 0 : old.heapLength());
+        if (old != null) {
+          inHeap +=
+              old.valueLength() <= LargeValue.SMALL_BYTES_MAX ? old.length() : old.heapLength();
+          large += old.length() - old.heapLength();
+        }
       }
-      return new Chunk(start, events.with(more), bytes + bytes(more), inHeap);
+      long last = more.isEmpty() ? end : more.getLast().revision();
+      return new Chunk(start, last, events.with(more), bytes + bytes(more), inHeap, large);
     }
 
     private static long bytes(List<KeyChange> events) {
@@ -121,7 +135,14 @@ record KeyHistory(
   /// A history without events, which begins at this revision.
   static KeyHistory startingAt(long revision) {
     return new KeyHistory(
-        TreePMap.empty(), Chunk.startingAt(revision), TreePMap.empty(), 0, 0, 0, false);
+        TreePMap.empty(),
+        Chunk.startingAt(revision),
+        PackedHistory.NONE,
+        TreePMap.empty(),
+        0,
+        0,
+        0,
+        false);
   }
 
   /// @param follows whether the chunk follows the open one, instead of replacing it
@@ -129,6 +150,7 @@ record KeyHistory(
     return new KeyHistory(
         follows ? full.plus(open.start(), open) : full,
         next,
+        packed,
         checkpoints,
         recentEvents,
         bytes + next.bytes() - (follows ? 0 : open.bytes()),
@@ -140,14 +162,54 @@ record KeyHistory(
   KeyHistory counting(long last, KeyTree before, int events) {
     return recentEvents + events > CHECKPOINT_EVENTS
         ? new KeyHistory(
-            full, open, checkpoints.plus(last, before), events, bytes, heapBytes, isLong)
-        : new KeyHistory(full, open, checkpoints, recentEvents + events, bytes, heapBytes, isLong);
+            full, open, packed, checkpoints.plus(last, before), events, bytes, heapBytes, isLong)
+        : new KeyHistory(
+            full, open, packed, checkpoints, recentEvents + events, bytes, heapBytes, isLong);
   }
 
   /// The length of the previous values that are outside the heap.
   long largeBytes() {
-    long events = chunks().stream().mapToLong(chunk -> chunk.events().size()).sum();
-    return bytes - heapBytes - events * (EVENT_BYTES - EVENT_HEAP_BYTES);
+    return packed.blocks().stream().mapToLong(block -> block.largeBytes(first())).sum()
+        + unpacked().values().stream().mapToLong(Chunk::largeBytes).sum()
+        + open.largeBytes();
+  }
+
+  /// The full chunks that still have their events.
+  TreePMap<Long, Chunk> unpacked() {
+    return full.tailMap(packed.end());
+  }
+
+  /// The same history, with more of its events packed.
+  KeyHistory withPacked(PackedHistory longer) {
+    TreePMap<Long, Chunk> chunks = full;
+    for (Chunk chunk : unpacked().headMap(longer.end()).values()) {
+      chunks = chunks.plus(chunk.start(), chunk.withoutEvents());
+    }
+    TreePMap<Long, KeyTree> needed = checkpoints.tailMap(longer.end());
+    return new KeyHistory(
+        chunks, open, longer.since(first()), needed, recentEvents, bytes, heapBytes, isLong);
+  }
+
+  @FunctionalInterface
+  interface LargeVisitor {
+    /// @param pair takes time if the pair is packed
+    void visit(LargeValue value, Supplier<KeyValue> pair);
+
+    default void visitIfLarge(KeyValue pair) {
+      LargeValue value = pair.largeValue();
+      if (value != null) {
+        visit(value, () -> pair);
+      }
+    }
+  }
+
+  /// Passes on the large values of all revisions.
+  ///
+  /// @param newest all keys after the last event
+  void forEachLarge(KeyTree newest, LargeVisitor visitor) {
+    packed.blocks().forEach(block -> block.forEachLarge(first(), visitor));
+    at(Math.max(first(), packed.end()), KeyRange.ALL, newest).forEach(visitor::visitIfLarge);
+    chunks().forEach(chunk -> chunk.events().forEach(it -> visitor.visitIfLarge(it.pair())));
   }
 
   /// All chunks, the oldest first.
@@ -161,7 +223,7 @@ record KeyHistory(
   KeyHistory asLong() {
     return isLong
         ? this
-        : new KeyHistory(full, open, checkpoints, recentEvents, bytes, heapBytes, true);
+        : new KeyHistory(full, open, packed, checkpoints, recentEvents, bytes, heapBytes, true);
   }
 
   /// The same history, followed by a gap up to a later revision with the same keys.
@@ -253,9 +315,16 @@ record KeyHistory(
 
   /// The history with only these chunks.
   private KeyHistory keeping(TreePMap<Long, Chunk> older, Chunk last, Lengths size) {
-    TreePMap<Long, KeyTree> needed =
-        checkpoints.tailMap(older.isEmpty() ? last.start() : older.firstKey());
-    return new KeyHistory(older, last, needed, recentEvents, size.all(), size.inHeap(), isLong);
+    long first = older.isEmpty() ? last.start() : older.firstKey();
+    return new KeyHistory(
+        older,
+        last,
+        packed.since(first),
+        checkpoints.tailMap(first),
+        recentEvents,
+        size.all(),
+        size.inHeap(),
+        isLong);
   }
 
   /// The last chunk that begins at a revision or before it.
@@ -267,6 +336,13 @@ record KeyHistory(
   ///
   /// @param newest all keys after the last event
   Collection<KeyValue> at(long revision, KeyRange range, KeyTree newest) {
+    return revision < packed.end()
+        ? packed.at(revision, range)
+        : undoneTo(revision, range, newest).in(range);
+  }
+
+  /// A tree whose keys within a range are those of a revision that is not packed.
+  KeyTree undoneTo(long revision, KeyRange range, KeyTree newest) {
     Map.Entry<Long, KeyTree> checkpoint = checkpoints.ceilingEntry(revision);
     KeyTree keys = checkpoint == null ? newest : checkpoint.getValue();
     long later = checkpoint == null ? open.end() : checkpoint.getKey();
@@ -282,16 +358,17 @@ record KeyHistory(
       }
       later = chunk.start();
     }
-    return keys.in(range);
+    return keys;
   }
 
   /// Drops everything before a revision. This frees the memory of values that only older revisions
   /// have.
   KeyHistory since(long revision) {
     Chunk old = chunkOf(revision);
-    List<KeyChange> later =
-        List.copyOf(old.events().subList(old.after(revision), old.events().size()));
-    Chunk rest = Chunk.startingAt(revision).with(later);
+    Chunk rest = Chunk.startingAt(revision).with(eventsAfter(revision, KeyRange.ALL));
+    if (revision < packed.end()) {
+      rest = rest.withoutEvents();
+    }
     if (revision >= open.start()) {
       return keeping(TreePMap.empty(), rest, new Lengths(rest.bytes(), rest.heapBytes()));
     }
@@ -303,11 +380,20 @@ record KeyHistory(
     return keeping(left, open, size);
   }
 
-  /// The events from a revision after [#first] on, up to the end of a chunk; empty if there are
-  /// none.
-  List<KeyChange> from(long revision) {
-    // The events of a chunk follow the revision at which it begins.
-    Chunk chunk = chunkOf(revision - 1);
-    return chunk.events().subList(chunk.after(revision - 1), chunk.events().size());
+  /// The events after a revision that is not older than [#first], up to the end of a chunk; empty
+  /// if there are none. Events of other keys than the wanted ones may be missing, except for the
+  /// last.
+  List<KeyChange> eventsAfter(long revision, KeyRange wanted) {
+    Chunk chunk = chunkOf(revision);
+    return revision < packed.end()
+        ? packed.events(revision, chunk.end(), wanted)
+        : chunk.events().subList(chunk.after(revision), chunk.events().size());
+  }
+
+  /// The new pairs of a chunk's events, for a snapshot. They may lack their creation and version.
+  List<KeyValue> writesOf(Chunk chunk) {
+    return chunk.start() < packed.end()
+        ? packed.writes(chunk.start(), chunk.end())
+        : chunk.events().stream().map(KeyChange::pair).toList();
   }
 }

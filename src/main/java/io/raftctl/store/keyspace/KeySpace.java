@@ -18,7 +18,6 @@ import java.io.OutputStream;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -316,7 +315,7 @@ public final class KeySpace implements StateMachine.State {
 
   /// Whether a request may compare, sort or return values that are outside the heap.
   public boolean mayReadLargeValues(Request request) {
-    return LargeReads.occur(request, pairs);
+    return new LargeReads(pairs, length.all() > length.inHeap()).occur(request);
   }
 
   /// Runs a request. From the first one on, the history may be long.
@@ -352,10 +351,11 @@ public final class KeySpace implements StateMachine.State {
   }
 
   KeySpace withLongHistory() {
-    return history.isLong()
-        ? this
-        : new KeySpace(
-            revision, compacted, pairs, leases, length, history.asLong(), unrecorded, policy);
+    return history.isLong() ? this : withHistory(history.asLong());
+  }
+
+  KeySpace withHistory(KeyHistory other) {
+    return new KeySpace(revision, compacted, pairs, leases, length, other, unrecorded, policy);
   }
 
   /// Runs the request of a text command. Unlike [#apply], it takes the empty key, needs no
@@ -394,19 +394,12 @@ public final class KeySpace implements StateMachine.State {
 
   @Override
   public void forEachLargeValue(Consumer<LargeValue> action) {
-    forEachLargePair(pair -> action.accept(Objects.requireNonNull(pair.largeValue())));
+    history.forEachLarge(pairs, (value, _) -> action.accept(value));
   }
 
   /// Passes on the pairs with large values, of all revisions in the history.
   public void forEachLargePair(Consumer<KeyValue> action) {
-    Consumer<KeyValue> ifLarge =
-        pair -> {
-          if (pair.isLarge()) {
-            action.accept(pair);
-          }
-        };
-    history.at(history.first(), KeyRange.ALL, pairs).forEach(ifLarge);
-    history.chunks().forEach(chunk -> chunk.events().forEach(it -> ifLarge.accept(it.pair())));
+    history.forEachLarge(pairs, (_, pair) -> action.accept(pair.get()));
   }
 
   /// The keys of a range, in the order of their bytes.
@@ -547,19 +540,24 @@ public final class KeySpace implements StateMachine.State {
   ///
   /// @throws StoreException if the revision cannot be watched ([#watchableRevision(long)])
   public List<KeyChange> events(long from) throws StoreException {
-    long first = Math.max(from, history.first() + 1);
-    if (from < watchableRevision() || history.skips(first)) {
-      throw new StoreException(Code.COMPACTED);
-    }
-    return history.from(first);
+    return recordedEvents(from, KeyRange.ALL);
   }
 
   /// The same for a watch that has all earlier events of its keys. It continues after a write that
-  /// the history lacks, if that write changed none of its keys.
+  /// the history lacks, if that write changed none of its keys. Events of other keys may be left
+  /// out.
   ///
   /// @throws StoreException if events of these keys may be missing
   public List<KeyChange> events(long from, KeyRange keys) throws StoreException {
     boolean skips = from == unrecorded.revision() && !unrecorded.mayConcern(keys);
-    return events(skips ? from + 1 : from);
+    return recordedEvents(skips ? from + 1 : from, keys);
+  }
+
+  private List<KeyChange> recordedEvents(long from, KeyRange keys) throws StoreException {
+    long first = Math.max(from, history.first() + 1);
+    if (from < watchableRevision() || history.skips(first)) {
+      throw new StoreException(Code.COMPACTED);
+    }
+    return history.eventsAfter(first - 1, keys);
   }
 }

@@ -106,7 +106,7 @@ public final class KeySpaceFormat {
     out.writeBoolean(space.history().isLong());
     for (Chunk chunk : chunks) {
       out.writeLong(chunk.start());
-      write(chunk.events(), chunk.start(), out);
+      write(space.history().writesOf(chunk), chunk.start(), out);
     }
     out.writeLong(END);
     for (long member : space.alarms()) {
@@ -118,14 +118,13 @@ public final class KeySpaceFormat {
     }
   }
 
-  private static void write(List<KeyChange> events, long start, DataOutputStream out)
+  private static void write(List<KeyValue> events, long start, DataOutputStream out)
       throws IOException {
     out.writeInt(events.size());
     long revision = start;
-    for (KeyChange event : events) {
-      KeyValue pair = event.pair();
+    for (KeyValue pair : events) {
       int flags = pair.isDeletion() ? DELETION : 0;
-      flags |= event.revision() > revision ? FIRST : 0;
+      flags |= pair.modRevision() > revision ? FIRST : 0;
       flags |= pair.lease() != 0 ? LEASED : 0;
       out.writeByte(flags);
       FieldFormat.write(pair.key(), out);
@@ -135,7 +134,7 @@ public final class KeySpaceFormat {
       if (pair.lease() != 0) {
         out.writeLong(pair.lease());
       }
-      revision = event.revision();
+      revision = pair.modRevision();
     }
   }
 

@@ -7,18 +7,19 @@ import java.util.stream.Stream;
 
 /// Finds out whether a request may read values from the disk, without reading any. For a range of
 /// keys, it assumes so instead of looking at each key.
-final class LargeReads {
-  private LargeReads() {}
+///
+/// @param hasLargeValues false if only the history has values on the disk
+record LargeReads(KeyTree pairs, boolean hasLargeValues) {
 
-  static boolean occur(Request request, KeyTree pairs) {
+  boolean occur(Request request) {
     return switch (request) {
+      // Even without values, a search in a long history is too much work for a turn.
       case Request.Range range ->
-          returnsOrSortsValues(range) && (range.revision() > 0 || mayBeLarge(range.keys(), pairs));
-      case Request.Put put -> put.previous() && mayBeLarge(KeyRange.key(put.key()), pairs);
-      case Request.DeleteRange delete -> delete.previous() && mayBeLarge(delete.keys(), pairs);
+          range.revision() > 0 || (returnsOrSortsValues(range) && mayBeLarge(range.keys()));
+      case Request.Put put -> put.previous() && mayBeLarge(KeyRange.key(put.key()));
+      case Request.DeleteRange delete -> delete.previous() && mayBeLarge(delete.keys());
       case Request.Txn txn ->
-          compares(txn, pairs)
-              || Branch.of(txn, pairs).flat().stream().anyMatch(it -> occur(it, pairs));
+          compares(txn) || Branch.of(txn, pairs).flat().stream().anyMatch(this::occur);
       case Request.Compact _,
           Request.LeaseGrant _,
           Request.LeaseRevoke _,
@@ -35,14 +36,17 @@ final class LargeReads {
   }
 
   /// Whether a transaction, or any inner one, may compare a large value.
-  private static boolean compares(Request.Txn txn, KeyTree pairs) {
+  private boolean compares(Request.Txn txn) {
     return txn.compares().stream()
-            .anyMatch(it -> it.target() == Request.Target.VALUE && mayBeLarge(it.keys(), pairs))
+            .anyMatch(it -> it.target() == Request.Target.VALUE && mayBeLarge(it.keys()))
         || Stream.concat(txn.success().stream(), txn.failure().stream())
-            .anyMatch(it -> it instanceof Request.Txn inner && compares(inner, pairs));
+            .anyMatch(it -> it instanceof Request.Txn inner && compares(inner));
   }
 
-  private static boolean mayBeLarge(KeyRange keys, KeyTree pairs) {
+  private boolean mayBeLarge(KeyRange keys) {
+    if (!hasLargeValues) {
+      return false;
+    }
     KeyValue pair = pairs.get(keys.start());
     return !keys.isSingleKey() || (pair != null && pair.isLarge());
   }

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 /// The time within which a cluster must agree after its last fault.
 class FinalAgreementTest {
   /// The nodes of this seed are far apart. They send a snapshot in parts of 60 bytes, and then 600
-  /// entries, one for each round trip.
+  /// entries, one for each round trip. A change of the core or of the disk may need another such
+  /// seed.
   @Test
   @LongRun
   void slowCatchUpMayTakeLongerThanAMinute() {

@@ -74,6 +74,8 @@ public enum Mark {
   STATE_ABANDONED,
   /// Deletions free disks that the data have filled.
   FULL_DISK_FREED,
+  /// Old events move into arrays, and their small values into files.
+  HISTORY_PACKED,
   /// A majority has an entry of an earlier term, and the leader is cut off before it commits it.
   FIGURE_8,
   MEMBERS_CHANGED,

@@ -158,7 +158,11 @@ final class CheckedStore {
   }
 
   void compact() {
-    var _ = execute(() -> new Request.Compact(revision), EtcdError.COMPACTED);
+    compact(revision);
+  }
+
+  void compact(long oldestKept) {
+    var _ = execute(() -> new Request.Compact(oldestKept), EtcdError.COMPACTED);
   }
 
   @Nullable KeyValue get(Bytes key) {
@@ -226,17 +230,26 @@ final class CheckedStore {
 
   private boolean hasRecovered(SimulatedNode member) {
     NodeRun run = member.run();
-    if (run == null) {
+    if (run == null
+        || !canRead(member, Request.Range.of(KeyRange.prefix(Bytes.of("x"))), written)) {
       return false;
     }
-    Request all = Request.Range.of(KeyRange.prefix(Bytes.of("x")));
+    Node node = run.services().commands().node();
+    return node.corruption().isEmpty() && !node.status().diskFull();
+  }
+
+  /// Whether a member answers a read now. If so, it must return these values.
+  boolean canRead(SimulatedNode member, Request.Range request, Map<Bytes, Bytes> expected) {
+    if (member.run() == null) {
+      return false;
+    }
     CompletableFuture<Result.Range> read =
         call(
             member,
             (services, caller) ->
                 services
                     .store()
-                    .execute(caller, all, Result.Range.class)
+                    .execute(caller, request, Result.Range.class)
                     .thenApply(range -> (Result.Range) range.loaded()));
     if (read.isCompletedExceptionally()) {
       return false;
@@ -244,11 +257,10 @@ final class CheckedStore {
     Map<Bytes, Bytes> found = new TreeMap<>();
     read.resultNow().pairs().forEach(pair -> found.put(pair.key(), pair.value()));
     Violation.unless(
-        found.equals(written),
+        found.equals(expected),
         "durability: node %s returns other values than were written",
         member.id());
-    Node node = run.services().commands().node();
-    return node.corruption().isEmpty() && !node.status().diskFull();
+    return true;
   }
 
   void await(String failure, BooleanSupplier condition) {

@@ -33,6 +33,7 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.service.peers.Peering;
+import io.raftctl.statemachine.LargeValue;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
@@ -557,7 +558,7 @@ public final class NodeRun implements AutoCloseable {
     introduceAgain();
     services.begin();
     world.greetingChanged(id);
-    if (loop.snapshots().values().options().smallBytesMax() < ValueOptions.SMALL_BYTES_MAX) {
+    if (loop.snapshots().values().options().smallBytesMax() < LargeValue.SMALL_BYTES_MAX) {
       defragmentLater();
     }
   }

@@ -166,6 +166,12 @@ final class ObservedMachine implements StoreMachine {
   }
 
   @Override
+  public void usePacked(State same) {
+    world.coverage().reach(Mark.HISTORY_PACKED);
+    machine.usePacked(same);
+  }
+
+  @Override
   public void discardState() {
     world.coverage().reach(Mark.STATE_DISCARDED);
     machine.discardState();

@@ -66,6 +66,9 @@ public final class SimulatedServices implements Background {
   /// Keys and history reach their share of it after some dozens of writes.
   private static final long HEAP_BYTES = 64 << 10;
 
+  /// Enough for a history with several packed blocks.
+  private static final long HEAP_BYTES_TO_SCALE = 1 << 20;
+
   private final SimulatedNode node;
   private final AccessControl access;
   private final NodeRun run;
@@ -153,7 +156,9 @@ public final class SimulatedServices implements Background {
   public void keepHistory() {
     store()
         .startUpkeep(
-            new StoreUpkeep.Limits(Long.MAX_VALUE, HEAP_BYTES),
+            new StoreUpkeep.Limits(
+                Long.MAX_VALUE,
+                node.world().config().core().isToScale() ? HEAP_BYTES_TO_SCALE : HEAP_BYTES),
             _ -> node.world().coverage().reach(Mark.MEMORY_COMPACTED));
   }
 

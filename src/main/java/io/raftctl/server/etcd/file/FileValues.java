@@ -1,6 +1,5 @@
 package io.raftctl.server.etcd.file;
 
-import io.raftctl.node.values.ValueOptions;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.StateInput;
 import io.raftctl.storage.StorageException;
@@ -37,7 +36,7 @@ public final class FileValues implements Closeable {
   }
 
   static boolean isLarge(int length) {
-    return length > ValueOptions.SMALL_BYTES_MAX;
+    return length > LargeValue.SMALL_BYTES_MAX;
   }
 
   /// A value that the file contains already.
