@@ -246,12 +246,12 @@ class LauncherEndToEndTest extends InstalledLauncher {
       for (String command : List.of("node", "bench")) {
         ProcessRun run = raftctl(command).with("RAFTCTL_JAVA_HOME", java.toString()).run();
         assertThat(run.out()).contains("+UseG1GC").doesNotContain("TieredStopAtLevel");
-        assertThat(run.out().contains("+UseTransparentHugePages"))
-            .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage")));
+        assertThat(run.out().contains("TrimNativeHeapInterval"))
+            .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm")));
       }
       ProcessRun world = raftctl("simulate").with("RAFTCTL_JAVA_HOME", java.toString()).run();
       assertThat(world.out())
-          .contains("+UseSerialGC", "Tier4CompileThreshold")
+          .contains("+UseSerialGC", "FreqInlineSize")
           .doesNotContain("TieredStopAtLevel");
       ProcessRun hashes = raftctl("snapshot").with("RAFTCTL_JAVA_HOME", java.toString()).run();
       assertThat(hashes.out()).contains("+UseSerialGC").doesNotContain("TieredStopAtLevel");
@@ -312,9 +312,11 @@ class LauncherEndToEndTest extends InstalledLauncher {
       Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
       assertThat(node.run().out()).contains("Tier2ProfileDelayFactor=1");
       Files.writeString(java.resolve("release"), "JAVA_VERSION=\"26\"\n");
-      assertThat(node.run().out()).contains("+UseG1GC").doesNotContain("Diagnostic", "Delay");
+      assertThat(node.run().out())
+          .contains("+UseG1GC")
+          .doesNotContain("Diagnostic", "Delay", "Refinement");
       Files.writeString(java.resolve("release"), "JAVA_VERSION=\"27\"\n");
-      assertThat(node.run().out()).contains("-XX:G1IHOP=50").doesNotContain("InitiatingHeap");
+      assertThat(node.run().out()).contains("-XX:G1IHOP=80").doesNotContain("InitiatingHeap");
     }
 
     /// Otherwise the first file that Java opens gets the number of the closed stream.

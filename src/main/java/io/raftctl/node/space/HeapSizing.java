@@ -22,10 +22,13 @@ public final class HeapSizing {
   /// The garbage that may accumulate even if there are few data.
   private static final long GARBAGE_BYTES_MIN = 16 << 20;
 
-  /// Markings are costly, so a busy node may keep the garbage of ten seconds, up to this size.
+  /// The space that even a small heap leaves for the young generation.
+  private static final long YOUNG_BYTES_MIN = 32 << 20;
+
+  /// Markings are costly, so a busy node may keep the garbage of five seconds, up to this size.
   private static final long GARBAGE_BYTES_BUSY = 128 << 20;
 
-  private static final int GARBAGE_INTERVALS = 20;
+  private static final int GARBAGE_INTERVALS = 10;
 
   /// A marking begins when the heap has grown by so many young generations since the last one, or
   /// by a quarter of large data. G1 still adds regions when collections take much of the time, and
@@ -151,8 +154,10 @@ public final class HeapSizing {
   /// The size of a heap that is marked when it has as much garbage as these data may have.
   private long wanted(long liveBytes) {
     long garbage =
-        Math.max(liveBytes / 3 + GARBAGE_BYTES_MIN, Math.min(promoted, GARBAGE_BYTES_BUSY));
-    return (liveBytes + garbage) * 100 / markedPercent;
+        Math.max(
+            Math.max(liveBytes / 3, GARBAGE_BYTES_MIN), Math.min(promoted, GARBAGE_BYTES_BUSY));
+    long oldBytes = liveBytes + garbage;
+    return Math.max(oldBytes * 100 / markedPercent, oldBytes + YOUNG_BYTES_MIN);
   }
 
   private void keepFree(long percent) {

@@ -1,6 +1,5 @@
 package io.raftctl.store.keyspace;
 
-
 /// An immutable array of numbers. Each takes as many bits as the difference between the largest and
 /// the smallest one needs, so equal numbers take none.
 final class PackedLongs {
