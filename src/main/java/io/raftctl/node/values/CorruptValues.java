@@ -32,6 +32,9 @@ public final class CorruptValues {
   /// The files whose other values were read since their first corrupt one was found.
   private final Set<Integer> checkedFiles = new ConcurrentSkipListSet<>();
 
+  /// Those of `checkedFiles` whose small values were not all read.
+  private final Set<Integer> unfinishedFiles = new ConcurrentSkipListSet<>();
+
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong repaired = new AtomicLong();
 
@@ -84,19 +87,46 @@ public final class CorruptValues {
 
   /// Reads the values that share a file with a corrupt one, once. If the file is lost, they can
   /// then be repaired together, instead of one at a time whenever a command waits for it.
-  public void checkNeighbours(KeySpace keys) {
+  ///
+  /// @param foundMax once so many values are corrupt, small ones are left for the next call
+  public void checkNeighbours(KeySpace keys, int foundMax) {
     Set<Integer> affected = new TreeSet<>();
     places.forEach(place -> affected.add(place.file()));
     checkedFiles.retainAll(affected);
     affected.removeAll(checkedFiles);
-    if (checkedFiles.addAll(affected)) {
+    affected.addAll(unfinishedFiles);
+    unfinishedFiles.clear();
+    checkedFiles.addAll(affected);
+    if (!affected.isEmpty()) {
       keys.forEachLargeValue(
           value -> {
             if (value instanceof DiskValue stored && affected.contains(stored.file())) {
-              stored.check();
+              checkOrPostpone(stored, foundMax);
             }
           });
     }
+  }
+
+  private void checkOrPostpone(DiskValue value, int foundMax) {
+    if (value.isSmall() && places.size() >= foundMax) {
+      unfinishedFiles.add(value.file());
+    } else {
+      value.check();
+    }
+  }
+
+  /// Whether values are corrupt, or [#checkNeighbours] has left some.
+  public boolean needsRepair() {
+    return !places.isEmpty() || !unfinishedFiles.isEmpty();
+  }
+
+  /// The awaited ones of some pairs, then the large ones, and then at most so many small ones.
+  public List<KeyValue> mostUrgent(List<KeyValue> pairs, int smallMax) {
+    List<KeyValue> others = new ArrayList<>(pairs);
+    List<KeyValue> urgent = takeAwaited(others);
+    others.stream().filter(pair -> !valueOf(pair).isSmall()).forEach(urgent::add);
+    others.stream().filter(pair -> valueOf(pair).isSmall()).limit(smallMax).forEach(urgent::add);
+    return urgent;
   }
 
   /// The pairs with corrupt values in the newest state. Other corrupt values are forgotten. It
@@ -163,7 +193,11 @@ public final class CorruptValues {
   }
 
   private static ValuePlace placeOf(KeyValue pair) {
-    return ((DiskValue) Objects.requireNonNull(pair.largeValue())).place();
+    return valueOf(pair).place();
+  }
+
+  private static DiskValue valueOf(KeyValue pair) {
+    return (DiskValue) Objects.requireNonNull(pair.largeValue());
   }
 
   private void forget(ValuePlace place) {

@@ -37,6 +37,11 @@ abstract class DiskValue implements LargeValue {
     return length;
   }
 
+  /// Only old revisions have small values in files.
+  boolean isSmall() {
+    return length <= store.options().smallBytesMax();
+  }
+
   boolean isWritten() {
     return unwritten() == null;
   }
@@ -63,8 +68,7 @@ abstract class DiskValue implements LargeValue {
     if (content != null) {
       return content;
     }
-    return fromFile(
-        length <= store.options().smallBytesMax() ? ValueReader::readSmall : ValueReader::read);
+    return fromFile(isSmall() ? ValueReader::readSmall : ValueReader::read);
   }
 
   @Override

@@ -57,6 +57,11 @@ public record ValueOptions(
         hasFiles() ? 9 * batch : Integer.MAX_VALUE, 2 * batch, Math.max(1, batch));
   }
 
+  /// The number of small values in one pass of a repair: 16,384 in production.
+  public int repairedAtOnce() {
+    return Math.max(32, fileBytes / 2048);
+  }
+
   /// The values of one write have about this size.
   long batchBytes() {
     return Math.clamp(unwrittenBytesMax / 4, 1, BATCH_BYTES_MAX);

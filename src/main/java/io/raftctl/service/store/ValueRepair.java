@@ -109,9 +109,10 @@ final class ValueRepair {
     appliedIndex = status.appliedIndex();
     peers.clear();
     status.members().members().stream().filter(it -> !it.equals(status.id())).forEach(peers::add);
-    corrupt().checkNeighbours(keys());
+    int smallMax = smallValuesMax();
+    corrupt().checkNeighbours(keys(), smallMax);
     Map<LostValue, KeyValue> lost = new LinkedHashMap<>();
-    for (KeyValue pair : corrupt().in(this::keys)) {
+    for (KeyValue pair : corrupt().mostUrgent(corrupt().in(this::keys), smallMax)) {
       if (corrupt().recheck(pair)) {
         repaired++;
       } else {
@@ -122,6 +123,14 @@ final class ValueRepair {
     repairFromLog(lost);
     remaining.addAll(lost.values());
     round();
+  }
+
+  /// A file may have a million old values, and a current one must not wait for all of them. After
+  /// some passes without success there is no limit, so that values without a copy hide no others.
+  private int smallValuesMax() {
+    return pause.compareTo(WARNING_PAUSE) < 0
+        ? Objects.requireNonNull(node.values()).options().repairedAtOnce()
+        : Integer.MAX_VALUE;
   }
 
   /// Removes the values that it repairs. A command that waits for a value may contain it too.
@@ -252,7 +261,7 @@ final class ValueRepair {
         pause,
         () -> {
           isRunning.set(false);
-          if (corrupt().count() > 0) {
+          if (corrupt().needsRepair()) {
             request();
           }
         });

@@ -3,6 +3,7 @@ package io.raftctl.node.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.node.values.CorruptValues;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
@@ -119,5 +120,24 @@ class HistoryPackerTest {
     Request.Range range = Request.Range.of(KeyRange.prefix(KEY));
     assertThat(node.space().mayReadLargeValues(range)).isFalse();
     assertThat(node.space().mayReadLargeValues(range.at(2))).isTrue();
+  }
+
+  @Test
+  void currentValueIsRepairedBeforeMostOldOnes() {
+    node.pass();
+    node.put("large", 1);
+    node.pass();
+    node.files("values-").forEach(name -> node.disk.rot(name, new byte[0]));
+    assertThatThrownBy(pairAt(node, 100)::value).isInstanceOf(UnreadableValueException.class);
+    assertThatThrownBy(node.get("large")::value).isInstanceOf(UnreadableValueException.class);
+
+    CorruptValues corrupt = node.values.corrupt();
+    corrupt.checkNeighbours(node.space(), 10);
+    assertThat(corrupt.count()).isEqualTo(10);
+    assertThat(corrupt.mostUrgent(corrupt.in(node::space), 1))
+        .extracting(KeyValue::modRevision)
+        .containsExactly(100L, node.space().revision(), 2L);
+    corrupt.checkNeighbours(node.space(), 20);
+    assertThat(corrupt.count()).isEqualTo(20);
   }
 }

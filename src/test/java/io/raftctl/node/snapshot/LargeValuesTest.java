@@ -380,7 +380,7 @@ class LargeValuesTest {
     node.disk.rot("values-00000001", new byte[0]);
     assertThatThrownBy(node.get("key 2")::value).isInstanceOf(UnreadableValueException.class);
 
-    node.values.corrupt().checkNeighbours(node.space());
+    node.values.corrupt().checkNeighbours(node.space(), Integer.MAX_VALUE);
 
     assertThat(node.values.corrupt().in(node::space)).hasSize(5);
     assertThat(node.values.corrupt().takeAwaited(node.values.corrupt().in(node::space)))
