@@ -105,6 +105,16 @@ final class FreeSpace {
     isReserveInUse = false;
   }
 
+  /// Shrinks the reserve until a value file would fit beside it. A file of the log is half as
+  /// large. The reserve stays if even that cannot fit.
+  synchronized void makeRoomForLog() {
+    measure();
+    long left = Math.max(0, availableBytes - valueFileBytes);
+    if (left < heldBytes() && availableBytes >= valueFileBytes / 2) {
+      resize(left);
+    }
+  }
+
   private void resize(long bytes) {
     heldBytes = -1;
     try {

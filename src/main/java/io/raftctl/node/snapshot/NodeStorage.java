@@ -10,7 +10,11 @@ import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.LogStore;
+import io.raftctl.storage.NoRoomException;
+import io.raftctl.storage.ReserveFile;
+import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +52,7 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
     if (store != null) {
       store.keepValuesIn(values);
     }
-    ValueLoader loader = new ValueLoader(values);
-    SnapshotStore.Loaded<AppliedState> loaded =
-        snapshots.load(log.terms().base(), AppliedState.loader(machine, loader));
-    loader.release();
+    SnapshotStore.Loaded<AppliedState> loaded = load(machine, values, true);
     if (loaded == null) {
       return Recovered.NOTHING;
     }
@@ -68,6 +69,34 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
     }
     machine.restore(loaded.value().state());
     return new Recovered(last, loaded.value().configuration());
+  }
+
+  /// After a crash, a received snapshot may lie beside the state that it replaces, and its values
+  /// may need that space.
+  private SnapshotStore.@Nullable Loaded<AppliedState> load(
+      SessionMachine machine, ValueStore values, boolean mayMakeRoom) {
+    ValueLoader loader = new ValueLoader(values);
+    try {
+      var loaded = snapshots.load(log.terms().base(), AppliedState.loader(machine, loader));
+      loader.release();
+      return loaded;
+    } catch (StorageException e) {
+      if (!mayMakeRoom || !held().isEmpty() || !(e.getCause() instanceof NoRoomException)) {
+        throw e;
+      }
+      loader.discard();
+      makeRoom(values);
+      return load(machine, values, false);
+    }
+  }
+
+  private void makeRoom(ValueStore values) {
+    try {
+      new ReserveFile(values.files().disk()).remove();
+      snapshots.removeOlderBeforeLoad();
+    } catch (IOException e) {
+      throw StorageException.failed(e);
+    }
   }
 
   /// The snapshots on disk.

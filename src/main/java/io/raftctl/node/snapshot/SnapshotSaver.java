@@ -82,6 +82,7 @@ public final class SnapshotSaver {
   private volatile boolean isSpaceWanted;
 
   private boolean isUpkeepDue;
+  private boolean isLogFull;
   private volatile boolean saving;
 
   /// Whether a snapshot is needed regardless of the number of bytes: one was found damaged, here or
@@ -217,7 +218,9 @@ public final class SnapshotSaver {
     boolean wasWatched = space.isWatched();
     planSpace();
     if (wasWatched || space.isWatched()) {
-      environment.saving().execute(this::restoreReserve);
+      // Another snapshot would free nothing, and a deletion has to enter the log first.
+      boolean needsSegment = isLogFull && bytes == 0 && !failed && !wanted;
+      environment.saving().execute(needsSegment ? space::makeRoomForLog : this::restoreReserve);
     }
   }
 
@@ -226,6 +229,11 @@ public final class SnapshotSaver {
       var _ = storage.log().removeSpares();
     }
     space.restoreReserve();
+  }
+
+  /// See [io.raftctl.node.space.DiskSpaceGuard#isLogFull].
+  public void setLogFull(boolean isFull) {
+    isLogFull = isFull;
   }
 
   /// Whether writes that add data have to wait, or are refused.

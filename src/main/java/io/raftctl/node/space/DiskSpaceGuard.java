@@ -35,6 +35,7 @@ public final class DiskSpaceGuard {
 
   private boolean wasShort;
   private boolean wasLimited;
+  private boolean isLogFull;
   private int ticks;
   private int retries;
 
@@ -57,6 +58,11 @@ public final class DiskSpaceGuard {
     return wasShort;
   }
 
+  /// Whether the log has no space even for a deletion.
+  public boolean isLogFull() {
+    return isLogFull;
+  }
+
   /// Reserves space for the inputs that have arrived.
   ///
   /// @param configurationBytes the most data of a configuration that the core may append without a
@@ -75,6 +81,7 @@ public final class DiskSpaceGuard {
       demand = demand.andNewLog();
     }
     DiskSpace room = store.reserve(demand);
+    isLogFull = room.isShort() && !room.takesDeletions();
     if (dataLacksRoom.getAsBoolean()) {
       room = room.onFullDisk();
     }

@@ -7,6 +7,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.values.CorruptValueException;
 import io.raftctl.storage.values.ValueFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -189,6 +190,25 @@ public final class SnapshotStore {
       return loaded;
     } catch (IOException e) {
       throw StorageException.failed(e);
+    }
+  }
+
+  /// Makes room after [#load] has found the disk full: it removes the older snapshots, if the
+  /// newest one is intact. The next load removes their value files.
+  public void removeOlderBeforeLoad() throws IOException {
+    List<String> names = SnapshotNames.names(disk);
+    if (names.size() < 2) {
+      return;
+    }
+    try {
+      var _ = inspect(disk, cluster, names.getLast(), SnapshotReader::verify);
+    } catch (SnapshotDamagedException | CorruptValueException e) {
+      return;
+    }
+    for (String name : names.subList(0, names.size() - 1)) {
+      disk.remove(name);
+      disk.syncDirectory();
+      checkpoints.removed(name);
     }
   }
 

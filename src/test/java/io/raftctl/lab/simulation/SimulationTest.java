@@ -125,7 +125,7 @@ class SimulationTest {
             .filter(it -> it.count(Mark.FULL_DISK_FREED) > 0)
             .findFirst()
             .orElseThrow();
-    assertThat(List.of(Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED))
+    assertThat(List.of(Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED, Mark.HISTORY_PACKED))
         .allMatch(mark -> reached.count(mark) > 0);
   }
 

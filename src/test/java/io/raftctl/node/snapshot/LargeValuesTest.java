@@ -256,6 +256,16 @@ class LargeValuesTest {
   }
 
   @Test
+  void startOnAFullDiskRemovesTheStateThatAReceivedSnapshotReplaces() {
+    ValueNode follower = followerThatMissedOverwrites(ValueNode.SMALL_HEAP);
+    follower.receive(node.send(1_000));
+    follower.disk.crash();
+    follower.disk.limit(follower.disk.used());
+
+    assertThat(new ValueNode(follower.disk, ValueNode.SMALL_HEAP).state()).isEqualTo(node.state());
+  }
+
+  @Test
   void snapshotThatAwaitsItsLoadOutlastsNewerOnes() {
     ValueNode follower = followerThatMissedOverwrites(ValueNode.SMALL_HEAP);
     byte[] installed = node.state();
