@@ -5,7 +5,9 @@ import io.raftctl.storage.NoRoomException;
 import io.raftctl.store.keyspace.HistoryPacking;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyValue;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +34,27 @@ final class ValueTable implements HistoryPacking.StoredValues {
   static ValueTable of(List<KeyChange> events, ValueStore store, ValueBatch batch)
       throws NoRoomException {
     ValueTable table = new ValueTable(store, events.size());
-    for (int row = 0; row < events.size(); row++) {
-      KeyValue pair = events.get(row).previous();
-      if (pair != null) {
-        table.add(row, pair, batch);
-      }
+    for (int row : inOrderOfWriting(events)) {
+      table.add(row, Objects.requireNonNull(events.get(row).previous()), batch);
     }
     batch.write();
     return table;
+  }
+
+  /// The rows that have a previous pair, the oldest pair first. A watch reads values in that order.
+  private static int[] inOrderOfWriting(List<KeyChange> events) {
+    long[] sorted = new long[events.size()]; // The lower half of each number is the row.
+    int count = 0;
+    for (int row = 0; row < events.size(); row++) {
+      KeyValue pair = events.get(row).previous();
+      if (pair != null) {
+        sorted[count++] = pair.modRevision() << Integer.SIZE | row;
+      }
+    }
+    Arrays.sort(sorted, 0, count);
+    int[] rows = new int[count];
+    Arrays.setAll(rows, at -> (int) sorted[at]);
+    return rows;
   }
 
   private void add(int row, KeyValue pair, ValueBatch batch) throws NoRoomException {

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A page may be outdated, because files grow and are repaired. The checksum of a value shows that.
 final class RecentPages {
-  private static final int PAGE_BYTES = 16 << 10;
-  private static final int PAGES = 32;
+  private static final int PAGE_BYTES = 8 << 10;
+
+  /// With random keys, a watch reads at some dozens of places in turn.
+  private static final int PAGES = 509;
 
   @FunctionalInterface
   interface Source {

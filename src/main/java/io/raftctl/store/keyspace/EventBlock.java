@@ -48,9 +48,13 @@ final class EventBlock {
   private final long largeBytes;
 
   /// For each row, the distance to the next event of its key; 0 until that is packed. This is the
-  /// only part that changes. It needs no lock, because a state ignores events beyond its own
+  /// only content that changes. It needs no lock, because a state ignores events beyond its own
   /// blocks.
   private final int[] successors;
+
+  /// Keeps the compiler from removing reads whose only purpose is to fill the processor's cache.
+  @SuppressWarnings("unused")
+  private long prefetched;
 
   EventBlock(long firstNumber, List<KeyChange> events, HistoryPacking.StoredValues stored) {
     this.firstNumber = firstNumber;
@@ -144,18 +148,56 @@ final class EventBlock {
     return previous.get(row, key(row), revision(row));
   }
 
-  /// See [PreviousPairs#getPut].
-  KeyValue previousPut(int row, Bytes key, long written) {
-    return previous.getPut(row, key, written);
+  /// The rows after one revision up to another one whose keys are wanted, and always the last row.
+  int[] rowsOf(long after, long last, KeyRange wanted) {
+    int first = rowAfter(after);
+    int end = rowAfter(last);
+    prefetchKeys(first, end);
+    int[] rows = new int[end - first];
+    int count = 0;
+    for (int row = first; row < end; row++) {
+      if (row == end - 1 || wanted.contains(key(row))) {
+        rows[count++] = row;
+      }
+    }
+    return Arrays.copyOf(rows, count);
   }
 
-  /// The new pair of a deletion, or of a put that its own transaction has overwritten. Otherwise
-  /// null: the pair is the previous one of the [#successor].
-  @Nullable KeyValue ownPair(int row) {
+  private void prefetchKeys(int firstRow, int endRow) {
+    long read = 0;
+    for (int row = firstRow; row < endRow; row++) {
+      read += keys[row].length;
+    }
+    prefetched = read;
+  }
+
+  /// Fetches what [#newPair] reads, so that the processor waits for many cache misses at once.
+  void prefetchSuccessors(int[] rows, @Nullable EventBlock[] later) {
+    long read = 0;
+    for (int at = 0; at < rows.length; at++) {
+      EventBlock block = later[at];
+      read += block == null ? 0 : block.previous.prefetch(block.rowOf(successor(rows[at])));
+    }
+    prefetched = read;
+  }
+
+  /// The pair that a row has written; null if no packed event has replaced it.
+  ///
+  /// @param later the block with its [#successor]
+  @Nullable KeyValue newPair(int row, @Nullable EventBlock later) {
     if (deletions.get(row)) {
       return KeyValue.deleted(key(row), revision(row));
     }
-    return overwritten.isEmpty() ? null : overwritten.get(row);
+    if (!overwritten.isEmpty() && overwritten.containsKey(row)) {
+      return overwritten.get(row);
+    }
+    return later == null
+        ? null
+        : later.previous.pair(later.rowOf(successor(row)), key(row), revision(row));
+  }
+
+  private int rowOf(long number) {
+    return (int) (number - firstNumber);
   }
 
   /// The number of the next event of a row's key; the largest number if it is unknown.

@@ -112,17 +112,7 @@ record KeyHistory(
 
     /// The position of the first event after a revision.
     private int after(long revision) {
-      int low = 0;
-      int high = events.size();
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (events.get(middle).revision() <= revision) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
+      return BinarySearch.first(events.size(), index -> events.get(index).revision() > revision);
     }
   }
 

@@ -69,46 +69,45 @@ record PackedHistory(List<EventBlock> blocks, long end, KeyTree keys) {
       return List.of();
     }
     EventBlock block = blocks.get(indexAfter(after));
-    List<KeyChange> events = new ArrayList<>();
-    int lastRow = block.rowAfter(last) - 1;
-    for (int row = block.rowAfter(after); row <= lastRow; row++) {
-      if (row == lastRow || wanted.contains(block.key(row))) {
-        events.add(
-            new KeyChange(Objects.requireNonNull(newPair(block, row, true)), block.previous(row)));
-      }
+    int[] rows = block.rowsOf(after, last, wanted);
+    List<KeyValue> pairs = newPairs(block, rows);
+    List<KeyChange> events = new ArrayList<>(rows.length);
+    for (int at = 0; at < rows.length; at++) {
+      events.add(new KeyChange(pairs.get(at), block.previous(rows[at])));
     }
     return events;
   }
 
-  /// The new pairs of the same events, with only the fields that a snapshot has.
+  /// The new pairs of the same events, for all keys.
   List<KeyValue> writes(long after, long last) {
     if (after >= last) {
       return List.of();
     }
     EventBlock block = blocks.get(indexAfter(after));
-    List<KeyValue> pairs = new ArrayList<>();
-    for (int row = block.rowAfter(after), endRow = block.rowAfter(last); row < endRow; row++) {
-      pairs.add(Objects.requireNonNull(newPair(block, row, false)));
+    return newPairs(block, block.rowsOf(after, last, KeyRange.ALL));
+  }
+
+  private List<KeyValue> newPairs(EventBlock block, int[] rows) {
+    @Nullable EventBlock[] later = new EventBlock[rows.length];
+    for (int at = 0; at < rows.length; at++) {
+      later[at] = blockOf(block.successor(rows[at]));
+    }
+    block.prefetchSuccessors(rows, later);
+    List<KeyValue> pairs = new ArrayList<>(rows.length);
+    for (int at = 0; at < rows.length; at++) {
+      KeyValue pair = block.newPair(rows[at], later[at]);
+      pairs.add(pair != null ? pair : Objects.requireNonNull(keys.get(block.key(rows[at]))));
     }
     return pairs;
   }
 
-  private @Nullable KeyValue newPair(EventBlock block, int row, boolean needsAllFields) {
-    KeyValue own = block.ownPair(row);
-    if (own != null) {
-      return own;
-    }
-    long number = block.successor(row);
-    if (number >= endNumber()) {
-      return keys.get(block.key(row));
-    }
-    EventBlock later =
-        blocks.get(
-            BinarySearch.first(blocks.size(), index -> blocks.get(index).endNumber() > number));
-    int laterRow = (int) (number - later.firstNumber());
-    return needsAllFields
-        ? later.previous(laterRow)
-        : later.previousPut(laterRow, block.key(row), block.revision(row));
+  /// The block with the event of this number; null if that is not packed.
+  private @Nullable EventBlock blockOf(long number) {
+    return number >= endNumber()
+        ? null
+        : blocks.get(
+            BinarySearch.first(blocks.size(), index -> blocks.get(index).firstNumber() > number)
+                - 1);
   }
 
   /// The keys of a range at a revision before [#end].

@@ -89,21 +89,20 @@ final class PreviousPairs {
   /// @param revision that of the event
   @Nullable KeyValue get(int row, Bytes key, long revision) {
     long written = revision - age(row);
-    return written == revision
-        ? null
-        : pair(row, key, written - keyAges.get(row), written, versions.get(row));
+    return written == revision ? null : pair(row, key, written);
   }
 
-  /// Only the value and the lease of a pair, as if its put had created the key. Each further array
-  /// would cost a cache miss.
-  KeyValue getPut(int row, Bytes key, long written) {
-    return pair(row, key, written, written, 1);
+  /// See [KeyTree#prefetch].
+  long prefetch(int row) {
+    return keyAges.get(row) + versions.get(row) + (stored.get(row) == null ? 0 : 1);
   }
 
-  private KeyValue pair(int row, Bytes key, long created, long written, long version) {
+  /// @param written the pair's own revision
+  KeyValue pair(int row, Bytes key, long written) {
+    long created = written - keyAges.get(row);
     LargeValue large = stored.get(row);
     Bytes value = large == null ? shortValue(row) : Bytes.EMPTY;
-    KeyValue pair = KeyValue.of(key, value, created, written, version, leases.get(row));
+    KeyValue pair = KeyValue.of(key, value, created, written, versions.get(row), leases.get(row));
     return large == null ? pair : pair.withValue(large);
   }
 
