@@ -158,18 +158,26 @@ public final class LazyMessage {
 
   /// The message that has this one as its only field.
   public LazyMessage asField(int number) {
-    int headBytes =
-        CodedOutputStream.computeTagSize(number) + CodedOutputStream.computeUInt64SizeNoTag(length);
+    int headBytes = headBytes(number, length);
     return new LazyMessage(
-        headBytes + length, () -> fieldHead(number, headBytes), List.of(this), readsDisk);
+        headBytes + length, () -> encodeField(number, length, null), List.of(this), readsDisk);
   }
 
-  private ByteBuffer fieldHead(int number, int headBytes) {
-    byte[] bytes = new byte[headBytes];
+  private static int headBytes(int number, long length) {
+    return CodedOutputStream.computeTagSize(number)
+        + CodedOutputStream.computeUInt64SizeNoTag(length);
+  }
+
+  /// @param content null for only the tag and the length
+  private static ByteBuffer encodeField(int number, long length, @Nullable ShortMessage content) {
+    byte[] bytes = new byte[headBytes(number, length) + (content == null ? 0 : (int) length)];
     try {
       CodedOutputStream out = CodedOutputStream.newInstance(bytes);
       out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
       out.writeUInt64NoTag(length);
+      if (content != null) {
+        content.writeTo(out);
+      }
     } catch (IOException e) {
       throw new AssertionError("the array has the computed size", e);
     }
@@ -202,25 +210,12 @@ public final class LazyMessage {
 
   /// The message that has a short one as its only field.
   private static LazyMessage ofShort(int number, ShortMessage message) {
-    int inner = message.length();
-    int length =
-        CodedOutputStream.computeTagSize(number)
-            + CodedOutputStream.computeUInt32SizeNoTag(inner)
-            + inner;
-    Supplier<ByteBuffer> encoded =
-        () -> {
-          byte[] bytes = new byte[length];
-          try {
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-            out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            out.writeUInt32NoTag(inner);
-            message.writeTo(out);
-          } catch (IOException e) {
-            throw new AssertionError("the array has the computed size", e);
-          }
-          return ByteBuffer.wrap(bytes);
-        };
-    return new LazyMessage(length, encoded, List.of(), message.readsDisk());
+    int length = message.length();
+    return new LazyMessage(
+        headBytes(number, length) + length,
+        () -> encodeField(number, length, message),
+        List.of(),
+        message.readsDisk());
   }
 
   /// Whether the thread that serves the sockets must leave the [#reader] to another one.

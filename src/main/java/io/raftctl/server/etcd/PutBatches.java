@@ -142,6 +142,8 @@ final class PutBatches {
                 io.execute(() -> cancelAfterAll(batch, last - 1, ofAll));
               }
             });
+    // Otherwise the normal end of the call would cancel it, which takes several stack traces.
+    var _ = put.result.thenRun(() -> wanted.complete(null));
     put.to.caller().cancellation().attach(wanted);
   }
 
