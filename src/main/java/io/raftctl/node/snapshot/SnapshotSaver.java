@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// snapshot also **frees space** on request, or if [SpacePolicy] wants that. If the free space is
 /// too small to clean all files, such snapshots follow each other as long as they free some.
 ///
-/// If a snapshot cannot be written, the log stays as it was, and the node tries again.
+/// If a snapshot cannot be written, the log stays as it was, and the node tries again. Between
+/// snapshots, the [HistoryPacker] uses the same thread.
 public final class SnapshotSaver {
   /// A requested snapshot that could not be written is tried again after this time: 15 s with the
   /// default heartbeat interval of 75 ms, which has 5 ticks.

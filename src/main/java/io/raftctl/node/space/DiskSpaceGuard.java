@@ -130,7 +130,7 @@ public final class DiskSpaceGuard {
       // The values get the space first. Without them there is no snapshot, and the log cannot
       // shrink.
       if (valuesAreUnwritten.getAsBoolean()) {
-        store.compact(0); // Retries an earlier compaction.
+        retryCompaction();
       } else {
         store.makeRoom();
       }
@@ -141,6 +141,11 @@ public final class DiskSpaceGuard {
         wantSnapshot.run();
       }
     }
+  }
+
+  /// The log remembers up to which index it may be compacted.
+  private void retryCompaction() {
+    store.compact(0);
   }
 
   /// The core appends at most one entry of its own in a turn: the one that opens a term, or a
