@@ -24,6 +24,10 @@ public record Problem(
   public static final String HINT_OF_INVALID =
       "docs/use/http.md lists the requests and their fields";
 
+  /// Clients recognize this message, because other problems have the same code.
+  public static final String NOT_CAUGHT_UP =
+      "this node has not caught up, so it may not know all tokens and users";
+
   public Problem(ErrorCode code, String message, String hint) {
     this(code, message, hint, null);
   }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class AdminClient {
   private static final Duration LOCATE_MAX = Duration.ofMillis(1500);
 
   private static final Duration TRANSFER_POLL = Duration.ofMillis(50);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
   private static final String NO_TOKENS = "does not know tokens";
 
   private final ClusterClient cluster;
@@ -247,14 +249,30 @@ public final class AdminClient {
                     it.getKey() + "=" + URLEncoder.encode(it.getValue(), UTF_8).replace("+", "%20"))
             .collect(Collectors.joining("&"));
     try {
-      return endpoints()
-          .node(furthest(List.of()), cluster.deadline())
-          .get("/v1/usage?" + query, json -> json.has("prefixes") ? json : null);
+      return readWhenCaughtUp(
+          furthest(List.of()),
+          node -> node.get("/v1/usage?" + query, json -> json.has("prefixes") ? json : null));
     } catch (ClusterException e) {
       throw e.is(ErrorCode.NOT_FOUND)
           ? ClusterException.unavailable(
               "the node shows no sizes", "it needs release 0.6.0 and the built-in store")
           : e;
+    }
+  }
+
+  /// Retries a read until the time limit, while the node catches up after its start. Other refusals
+  /// are reported at once: a retry after a repair would hide a corrupt entry.
+  private <T> T readWhenCaughtUp(Address node, Function<NodeClient, T> read) {
+    Deadline lastRetry = cluster.deadline();
+    while (true) {
+      try {
+        return read.apply(endpoints().node(node, cluster.deadline()));
+      } catch (AttemptException e) {
+        boolean mayRetry = e.problem().message().equals(Problem.NOT_CAUGHT_UP);
+        if (!mayRetry || lastRetry.isOver() || !ClusterClient.pause(RETRY_PAUSE)) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -341,9 +359,14 @@ public final class AdminClient {
     return List.copyOf(ids);
   }
 
-  /// Committed entries of one node from `from` on, as many as it gives at once; none if nothing is
-  /// committed there within `wait`, which is added to the time limit.
-  public List<LogEntry> log(Address node, long from, Duration wait) {
+  /// Committed entries of one node from `from` on, as many as it gives at once.
+  public List<LogEntry> log(Address node, long from) {
+    return readWhenCaughtUp(node, it -> it.log(from, Duration.ZERO));
+  }
+
+  /// A single request for such entries. It returns none if nothing is committed there within
+  /// `wait`, which is added to the time limit.
+  List<LogEntry> log(Address node, long from, Duration wait) {
     return endpoints().node(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
   }
 

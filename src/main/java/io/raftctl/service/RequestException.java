@@ -91,9 +91,7 @@ public final class RequestException extends RuntimeException {
   /// The answer of a node that has not caught up ([io.raftctl.node.Node#hasCaughtUp]).
   public static RequestException notCaughtUp() {
     return new RequestException(
-        ErrorCode.UNAVAILABLE,
-        "this node has not caught up, so it may not know all tokens and users",
-        "try again, or ask another node");
+        ErrorCode.UNAVAILABLE, Problem.NOT_CAUGHT_UP, "try again, or ask another node");
   }
 
   /// @param known the existing nodes

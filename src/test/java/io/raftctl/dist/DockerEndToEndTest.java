@@ -138,7 +138,9 @@ class DockerEndToEndTest {
         "every node has committed the same commands in the same order",
         () -> {
           String log = cluster.log(1);
-          return log.contains("\n") && log.equals(cluster.log(2)) && log.equals(cluster.log(3));
+          return log.startsWith("{\"index\":")
+              && log.equals(cluster.log(2))
+              && log.equals(cluster.log(3));
         });
   }
 

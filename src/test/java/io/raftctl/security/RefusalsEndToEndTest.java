@@ -39,7 +39,8 @@ class RefusalsEndToEndTest {
     machines = new CertifiedMachines(folder);
     machines.startCertified(1, "certs/1");
     machines.startCertified(2, "certs/2");
-    Await.until("there is a leader", () -> status("certs/read").contains("\"leader\":\""));
+    Await.until(
+        "node 1 is ready", () -> machines.curl("", "--fail", operatorUrl("/readyz")).exit() == 0);
   }
 
   @AfterAll
@@ -219,7 +220,7 @@ class RefusalsEndToEndTest {
     String log = machines.curl("certs/read", url(1, "/v1/log?from=1")).out();
     List<String> state =
         new ArrayList<>(log.lines().filter(it -> !it.contains("\"kind\":\"no-op\"")).toList());
-    assertThat(state).as(log).isNotEmpty();
+    assertThat(state).as(log).isNotEmpty().allMatch(line -> line.startsWith("{\"index\":"));
     String status = status("certs/read");
     assertThat(status).contains("\"blocked\":false", "\"blockedLinks\":[]");
     return state;

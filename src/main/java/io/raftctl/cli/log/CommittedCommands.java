@@ -57,7 +57,7 @@ final class CommittedCommands {
   private void print(Address endpoint, long first, long last) {
     long next = first;
     while (next <= last && !report.console().isClosed()) {
-      List<LogEntry> entries = cluster.log(endpoint, next, Duration.ZERO);
+      List<LogEntry> entries = cluster.log(endpoint, next);
       if (entries.isEmpty()) {
         return;
       }

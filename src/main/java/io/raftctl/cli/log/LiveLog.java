@@ -7,10 +7,8 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.Reached;
 import io.raftctl.client.LogEntry;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
 /// The entries that a running node had committed at the time of the first request. The node checks
@@ -109,7 +107,7 @@ final class LiveLog implements LogSource {
         return null;
       }
       if (entries.isEmpty()) {
-        entries.addAll(cluster.log(endpoint, next, Duration.ZERO));
+        entries.addAll(cluster.log(endpoint, next));
       }
       LogEntry entry = entries.poll();
       if (entry == null || entry.index() != next) {

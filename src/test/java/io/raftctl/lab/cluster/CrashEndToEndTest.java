@@ -163,7 +163,7 @@ class CrashEndToEndTest {
     Address endpoint = endpoints.all().getFirst();
     List<LogEntry> log = new ArrayList<>();
     while (log.size() < upTo) {
-      List<LogEntry> more = new AdminClient(client).log(endpoint, log.size() + 1L, Duration.ZERO);
+      List<LogEntry> more = new AdminClient(client).log(endpoint, log.size() + 1L);
       assertThat(more).as("entries after %d", log.size()).isNotEmpty();
       log.addAll(more);
     }

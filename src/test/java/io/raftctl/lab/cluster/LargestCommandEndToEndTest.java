@@ -123,11 +123,10 @@ class LargestCommandEndToEndTest {
     List<String> commands = new ArrayList<>();
     try {
       Address endpoint = new AdminClient(client).reach(null).endpoint();
-      List<LogEntry> entries = new AdminClient(client).log(endpoint, 1, Duration.ZERO);
+      List<LogEntry> entries = new AdminClient(client).log(endpoint, 1);
       while (!entries.isEmpty()) {
         entries.forEach(entry -> commands.add(String.valueOf(entry.text())));
-        entries =
-            new AdminClient(client).log(endpoint, entries.getLast().index() + 1, Duration.ZERO);
+        entries = new AdminClient(client).log(endpoint, entries.getLast().index() + 1);
       }
     } catch (ClusterException e) {
       // The node may still be starting.
