@@ -45,10 +45,30 @@ final class EventSentences {
     return contents.keySet().stream().filter(it -> it.index() == index).toList();
   }
 
-  /// The sentence for the next event; null if it needs none.
+  /// The sentences for the next event. There are two if a leader steps down and its log changes:
+  /// one message of its successor can cause both.
   ///
   /// @param was the state of the node before the event; null before the node's first state
-  @Nullable Sentence next(Event event, @Nullable NodeState was) {
+  List<Sentence> next(Event event, @Nullable NodeState was) {
+    Sentence main = mainSentence(event, was);
+    if (main == null) {
+      return List.of();
+    }
+    NodeId node = event.node();
+    NodeState now = event.now();
+    if (node == null || was == null || now == null || !stepsDown(was, now)) {
+      return List.of(main);
+    }
+    Sentence log = log(node, was, now);
+    return log == null ? List.of(main) : List.of(main, log);
+  }
+
+  private static boolean stepsDown(NodeState was, NodeState now) {
+    return was.up() && was.leads() && !now.leads();
+  }
+
+  /// The first sentence for an event; null if it needs none.
+  private @Nullable Sentence mainSentence(Event event, @Nullable NodeState was) {
     boolean first = firstAtMicros < 0;
     firstAtMicros = first ? event.atMicros() : firstAtMicros;
     note(event);

@@ -58,17 +58,7 @@ public final class ExplainedRun implements Consumer<Event> {
     NodeId node = event.node();
     NodeState now = event.now();
     NodeState was = node == null ? null : nodes.get(node);
-    Sentence sentence = sentences.next(event, was);
-    if (sentence != null && event.what() instanceof Event.Asks(long call, _)) {
-      requests.put(call, new ArrayList<>(List.of(sentence)));
-    } else if (sentence != null && event.what() instanceof Event.Finishes finished) {
-      requests.getOrDefault(finished.call(), new ArrayList<>()).add(sentence);
-    }
-    if (sentence != null) {
-      NodeId to = event.what() instanceof Event.Sends(NodeId receiver, _) ? receiver : null;
-      moments.add(
-          new Moment(atMicros, Stream.of(node, to).filter(it -> it != null).toList(), sentence));
-    }
+    sentences.next(event, was).forEach(sentence -> add(event, sentence));
     if (node != null && now != null) {
       nodes.put(node, now);
       committed = committed.with(now);
@@ -78,6 +68,17 @@ public final class ExplainedRun implements Consumer<Event> {
         links();
       }
     }
+  }
+
+  private void add(Event event, Sentence sentence) {
+    if (event.what() instanceof Event.Asks(long call, _)) {
+      requests.put(call, new ArrayList<>(List.of(sentence)));
+    } else if (event.what() instanceof Event.Finishes finished) {
+      requests.getOrDefault(finished.call(), new ArrayList<>()).add(sentence);
+    }
+    NodeId to = event.what() instanceof Event.Sends(NodeId receiver, _) ? receiver : null;
+    List<NodeId> involved = Stream.of(event.node(), to).filter(it -> it != null).toList();
+    moments.add(new Moment(atMicros, involved, sentence));
   }
 
   private static boolean changesLinks(NodeState was, NodeState now) {

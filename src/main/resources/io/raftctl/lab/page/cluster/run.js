@@ -62,11 +62,10 @@ class Run {
     if (['sends', 'receives', 'loses'].includes(what)) this.#post(event, was);
     this.longest = Math.max(this.longest, now.wait ?? 0);
     this.#advanceHead(event);
-    const told = explain(event, was, this);
-    if (told) this.moments.push({at, nodes: [node, event.to], ...told});
-    // A leader may step down and replace entries in one event, whose sentence is about the first.
-    const loss = told?.kind === 'leader' ? explainLog(node, was, this.head.nodes[node], this) : told;
-    if (loss?.was) this.losses.push({at, ...loss});
+    for (const told of explain(event, was, this)) {
+      this.moments.push({at, nodes: [node, event.to], ...told});
+      if (told.was) this.losses.push({at, ...told});
+    }
     if (event.now) this.#change(event, was);
   }
 

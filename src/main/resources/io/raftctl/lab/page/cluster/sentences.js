@@ -41,8 +41,18 @@ function entryName(run, term, index) {
     : phrase(term ? 'entry.term' : 'entry', {term, index});
 }
 
-/** The sentence for an event; null if it needs none. */
+/** The sentences for an event. There are two if a leader steps down and its log changes: one message can cause both. */
 function explain(event, was, run) {
+  const main = mainSentence(event, was, run);
+  if (!main) return [];
+  const is = {...was, ...event.now},
+    stepsDown = was.up && was.role === 'leader' && is.role !== 'leader',
+    log = stepsDown && explainLog(event.node, was, is, run);
+  return log ? [main, log] : [main];
+}
+
+/** The first sentence for an event; null if it needs none. */
+function mainSentence(event, was, run) {
   const {what, node, now} = event;
   if (run.events.length === 1 && !now?.term) return say('begin');
   switch (what) {

@@ -340,6 +340,36 @@ class PageAndExplainTest {
     assertThat(browser.run(shown, events)).isEqualTo(told);
   }
 
+  /// The first message that an old leader gets from its successor may already change its log.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "log":[[1,1],[2,2]]            | Node 1 replaces entry 2 of term 1
+          "log":[],"snapshot":5,"last":5 | Node 1 replaces its log with a snapshot
+          """)
+  void changeOfTheLogIsExplainedWhenALeaderStepsDown(String change, String sentence)
+      throws Exception {
+    String reported =
+        """
+        [{"at":1,"node":"1","now":{"role":"leader","term":1,"log":[[1,1]],"last":2,"up":true}},
+         {"at":2,"node":"1","now":{"role":"follower","term":2,%s}}]
+        """
+            .formatted(change);
+    JsonArray events = JsonParser.array().from(reported);
+    List<String> texts =
+        explained(events).moments().stream().map(moment -> moment.sentence().text()).toList();
+    assertThat(texts).hasSize(2).startsWith("Node 1 learns of term 2, and stops leading.");
+    assertThat(texts.getLast()).startsWith(sentence);
+
+    openEmptyPage();
+    String moments =
+        "const deposed = new Run(); arguments[0].forEach(event => deposed.add(event));"
+            + " return deposed.moments.map(it => it.text)";
+    assertThat(browser.run(moments, events)).isEqualTo(texts);
+  }
+
   /// Node 1 steps down and replaces an entry in one event. Node 2 only deletes entries, as a node
   /// without the rule `truncate-at-conflict` does.
   @Test
