@@ -43,8 +43,8 @@ public record Route(
     CROSS_ORIGIN
   }
 
-  /// Answers a request without waiting, because the thread that serves all connections calls it. It
-  /// may throw a problem.
+  /// Answers a request without waiting, because the thread that serves all connections calls it,
+  /// unless the body is large. It may throw a problem.
   @FunctionalInterface
   public interface Handler {
     CompletableFuture<RouteResponse> answer(RouteRequest request, Caller caller);

@@ -7,6 +7,7 @@ import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.Permissions;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the route of a request in the table of a port, checks the client, and calls the route.
 public final class Router implements Routes {
+  /// The largest body that a route gets on the thread that serves all connections.
+  private static final int SMALL_BODY_BYTES_MAX = 32 << 10;
+
   private final Map<String, Route> exact = new HashMap<>();
   private final List<Route> prefixes = new ArrayList<>();
   private final AccessControl access;
@@ -129,7 +133,7 @@ public final class Router implements Routes {
       return;
     }
     var _ =
-        call(route, request, caller, report)
+        dispatch(route, request, caller, report)
             .thenApply(
                 answer -> {
                   Runnable check = caller::current;
@@ -151,6 +155,17 @@ public final class Router implements Routes {
       RequestReports.Running report, RouteResponse response, @Nullable Throwable failure) {
     report.end(Integer.toString(response.status()), failure);
     return response;
+  }
+
+  /// A large body gets a thread of its own, because parsing it would delay the heartbeats.
+  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
+  private CompletableFuture<RouteResponse> dispatch(
+      Route route, RouteRequest request, Caller caller, RequestReports.Running report) {
+    if (request.body().length <= SMALL_BODY_BYTES_MAX) {
+      return call(route, request, caller, report);
+    }
+    return Blocking.start(() -> call(route, request, caller, report))
+        .thenCompose(response -> response);
   }
 
   private CompletableFuture<RouteResponse> call(

@@ -64,6 +64,13 @@ class RouterTest {
     return HttpProblems.line(200, "prefix '" + caller.permissions().prefix() + "'");
   }
 
+  /// Parses the body, and answers with the id of the thread that has done it.
+  private static CompletableFuture<RouteResponse> parse(RouteRequest request, Caller caller) {
+    var _ = request.json("command");
+    String thread = Long.toString(Thread.currentThread().threadId());
+    return CompletableFuture.completedFuture(HttpProblems.line(200, thread));
+  }
+
   private void writeLong(OutputStream target) throws IOException {
     target.write("before".getBytes(UTF_8));
     node.access = AccessTable.EMPTY;
@@ -88,6 +95,7 @@ class RouterTest {
             (_, _) -> {
               throw new IllegalStateException("a bug");
             }),
+        Route.of("POST /parse", null, RouterTest::parse),
         Route.blocking("* *", ClientRole.READ, this::prefix).takesAny());
   }
 
@@ -232,6 +240,22 @@ class RouterTest {
     }
     assertThat(text(ask(HttpMethod.POST, "/", null, "token=" + limited)))
         .contains("may only use keys that begin with", "and this shows all keys");
+  }
+
+  /// The calling thread also sends the heartbeats of the node.
+  @ParameterizedTest
+  @CsvSource({"100, true", "100000, false"})
+  void onlyASmallBodyIsParsedOnTheCallingThread(int bytes, boolean isOnCallingThread) {
+    String body = "{\"command\": \"" + "v".repeat(bytes) + "\"}";
+    long thread = Long.parseLong(text(ask(HttpMethod.POST, "/parse", null, body)).strip());
+    assertThat(thread == Thread.currentThread().threadId()).isEqualTo(isOnCallingThread);
+  }
+
+  @Test
+  void largeBodyThatIsInvalidIsRefused() {
+    RouteResponse answer = ask(HttpMethod.POST, "/parse", null, "v".repeat(100_000));
+    assertThat(answer.status()).isEqualTo(400);
+    assertThat(text(answer)).contains("the body is not a JSON object");
   }
 
   @Test
