@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,26 +32,27 @@ class MixedReleaseSnapshotEndToEndTest {
   private static final int KEYS = 8;
 
   @TempDir private Path folder;
+  private final Set<String> upgraded = new HashSet<>();
 
   @ParameterizedTest
   @EnumSource(ReleasedJar.class)
   void oldNodeInstallsTheSnapshotOfANewLeader(ReleasedJar release) throws Exception {
-    sendSnapshotToNode3(program(release.jar(), Set.of("3")));
+    sendSnapshotToNode3(release.jar(), Set.of("1", "2"));
   }
 
   @ParameterizedTest
   @EnumSource(ReleasedJar.class)
   void newNodeInstallsTheSnapshotOfAnOldLeader(ReleasedJar release) throws Exception {
-    sendSnapshotToNode3(program(release.jar(), Set.of("1", "2")));
+    sendSnapshotToNode3(release.jar(), Set.of("3"));
   }
 
-  private static NodeProgram program(Path oldJar, Set<String> oldNodes) {
+  private NodeProgram program(Path oldJar) {
     return (node, name, peerOptions, readyFile, endsWithParent) -> {
       List<String> words =
           new ArrayList<>(
               new JarNodeProgram().command(node, name, peerOptions, readyFile, endsWithParent));
       words.add("--snapshot-bytes=2000000");
-      if (oldNodes.contains(node.id())) {
+      if (!upgraded.contains(node.id())) {
         JarNodeProgram.replaceJar(words, oldJar);
       }
       return words;
@@ -62,12 +64,14 @@ class MixedReleaseSnapshotEndToEndTest {
     return ("<" + key + ">").repeat(100_000);
   }
 
-  private void sendSnapshotToNode3(NodeProgram program) {
+  private void sendSnapshotToNode3(Path oldJar, Set<String> newNodes) {
+    NodeProgram program = program(oldJar);
     try (LocalCluster cluster = JarNodeProgram.start(folder, 3, program, ClusterPreparation.NONE)) {
       ClusterClient client =
           new ClusterClient(cluster.endpoints("the test"), WAIT, new ClientSession());
       NodeProcess third = cluster.nodes().getLast();
       awaitConvergence(cluster);
+      upgrade(cluster, newNodes);
       assertThat(cluster.nodes()).allMatch(node -> Files.exists(firstSegment(node)));
       cluster.stop(third);
       for (int key = 0; key < KEYS; key++) {
@@ -85,6 +89,19 @@ class MixedReleaseSnapshotEndToEndTest {
       Await.until("node 3 leads", () -> "3".equals(admin.transfer("3").leader()));
       for (int key = 0; key < KEYS; key++) {
         assertThat(client.read("get k" + key).reply()).isEqualTo(value(key));
+      }
+    }
+  }
+
+  /// All nodes begin with the old release. A majority of new nodes would begin with the newest
+  /// formats if the old node started late.
+  private void upgrade(LocalCluster cluster, Set<String> ids) {
+    for (NodeProcess node : cluster.nodes()) {
+      if (ids.contains(node.id())) {
+        cluster.stop(node);
+        upgraded.add(node.id());
+        cluster.start(node);
+        awaitConvergence(cluster);
       }
     }
   }
