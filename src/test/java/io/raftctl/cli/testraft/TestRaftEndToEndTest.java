@@ -158,8 +158,9 @@ class TestRaftEndToEndTest {
 
   @Test
   void longLogKeepsItsEnd() throws Exception {
-    ProcessRun run =
-        run("-n 1 -o json", List.of("sh", "-c", "(yes | head -c 100000000; echo last) >&2"));
+    // With long lines, the program ends well within the time limit of its start.
+    String program = "(yes %s | head -c 100000000; echo last) >&2".formatted("x".repeat(4000));
+    ProcessRun run = run("-n 1 -o json", List.of("sh", "-c", program));
 
     Path logs = folder.resolve(Json.object(run.out()).getString("logs"));
     assertThat(Files.readString(logs.resolve("n0.log")).endsWith("last\n")).isTrue();
