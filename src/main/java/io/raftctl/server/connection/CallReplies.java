@@ -13,7 +13,6 @@ import io.raftctl.transport.grpc.bypass.ServerStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private static final int MESSAGE_BYTES = 256;
 
   private final GrpcCall call;
+  private final Connection connection;
   private final ServerStream stream;
   private final boolean isStream;
   private final Context context = Context.current();
@@ -68,6 +68,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     super(grpc);
     this.isStream = isStream;
     this.call = call;
+    this.connection = call.connection();
     this.stream = call.stream();
   }
 
@@ -106,19 +107,11 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
     queue.add(next);
     if (sends && isScheduled.compareAndSet(false, true)) {
-      execute(
+      connection.execute(
           () -> {
             isScheduled.set(false);
             sendQueued();
           });
-    }
-  }
-
-  private void execute(Runnable task) {
-    try {
-      stream.executor().execute(task);
-    } catch (RejectedExecutionException stopped) {
-      // The connection is closed.
     }
   }
 
@@ -131,7 +124,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
           delegate().close(status, trailers);
         }
         case Object _ when !call.isDirect() && !stream.isReplyBegun() -> {
-          execute(this::sendQueued); // gRPC has queued a task for the headers.
+          connection.execute(this::sendQueued); // gRPC has queued a task for the headers.
           return;
         }
         case Message message when message.getSerializedSize() <= Budget.SMALL_BYTES ->
@@ -148,7 +141,10 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private void sendShort(Message message) {
     int bytes = MESSAGE_BYTES + message.getSerializedSize();
     if (awaited == null && !call.isProbe()) {
-      awaited = call.memory().account().take(Share.REPLIES, bytes, _ -> execute(this::granted));
+      awaited =
+          call.memory()
+              .account()
+              .take(Share.REPLIES, bytes, _ -> connection.execute(this::granted));
       isWaiting = !awaited.isGranted();
     }
     if (isWaiting) {
@@ -157,7 +153,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     Hold hold = awaited;
     awaited = null;
     if (hold != null) {
-      heldSince = held.isEmpty() ? call.connection().second() : heldSince;
+      heldSince = held.isEmpty() ? connection.second() : heldSince;
       held.add(hold);
     }
     if (call.isDirect()) {
@@ -172,7 +168,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private void sentShort(int bytes) {
     if (!held.isEmpty()) {
       held.remove().close();
-      heldSince = call.connection().second();
+      heldSince = connection.second();
     }
     sent(bytes);
   }
@@ -196,12 +192,12 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
       return;
     }
     if (sender == null) {
-      sender = new PieceSender(call.connection());
+      sender = new PieceSender(connection);
     }
     isInMessage = true;
     sender.send(
         new MessagePieces(
-            message, stream, sender, this::execute, outcome -> endedLong(message, outcome)));
+            message, stream, sender, connection::execute, outcome -> endedLong(message, outcome)));
   }
 
   private void endedLong(LazyMessage message, MessagePieces.Outcome outcome) {
@@ -230,7 +226,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   boolean hasStalled() {
     return (sender != null && sender.hasStalled(isStream))
-        || (!held.isEmpty() && call.connection().all.isInTheWay(heldSince, true));
+        || (!held.isEmpty() && connection.all.isInTheWay(heldSince, true));
   }
 
   /// Returns all memory, because the stream is closed.

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.raftctl.server.connection.Connections.Place;
 import io.raftctl.service.budget.Budget.Account;
 import io.raftctl.service.budget.Budget.Hold;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// One of the [Connections], as the code for its protocol sees it.
@@ -55,6 +56,16 @@ public final class Connection {
   public void speak(Protocol chosen) {
     protocol = chosen;
     setupNanos = System.nanoTime() - acceptedNanos;
+  }
+
+  /// Runs a task on the thread that serves this connection. Any thread may call. If the port's
+  /// thread has ended, the task is dropped.
+  public void execute(Runnable task) {
+    try {
+      channel.eventLoop().execute(task);
+    } catch (RejectedExecutionException stopped) {
+      // The connection is closed, so the task has no purpose.
+    }
   }
 
   /// How long a request that arrives now may have waited for this connection. That is the time of

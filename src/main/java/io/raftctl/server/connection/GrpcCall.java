@@ -253,10 +253,7 @@ final class GrpcCall implements ServerStream.Listener {
     Hold wanted =
         memory
             .account()
-            .take(
-                Share.REQUESTS,
-                MESSAGE_BYTES + length,
-                _ -> stream.executor().execute(this::granted));
+            .take(Share.REQUESTS, MESSAGE_BYTES + length, _ -> connection.execute(this::granted));
     messages.add(wanted);
     if (wanted.isGranted()) {
       allow(length);
@@ -307,7 +304,7 @@ final class GrpcCall implements ServerStream.Listener {
         && message instanceof Message it
         && !tryTake(it.getSerializedSize())) {
       abortCode = NO_MEMORY.getCode();
-      stream.executor().execute(() -> refuse(NO_MEMORY));
+      connection.execute(() -> refuse(NO_MEMORY));
       return false;
     }
     return true;
@@ -407,7 +404,7 @@ final class GrpcCall implements ServerStream.Listener {
   /// The call would keep its memory until the client ends it too.
   @Override
   public void onRepliedEarly() {
-    stream.executor().execute(() -> stream.close(ServerStream.Reset.DONE));
+    connection.execute(() -> stream.close(ServerStream.Reset.DONE));
   }
 
   @Override

@@ -76,9 +76,7 @@ public final class PieceSender {
         connection
             .account()
             .take(
-                Share.REPLIES,
-                bytes,
-                _ -> connection.channel.eventLoop().execute(() -> connection.all.inTurn(write)));
+                Share.REPLIES, bytes, _ -> connection.execute(() -> connection.all.inTurn(write)));
     if (hold.isGranted()) {
       write.run();
     }

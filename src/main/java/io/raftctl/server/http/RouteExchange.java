@@ -11,7 +11,6 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.util.concurrent.EventExecutor;
 import io.raftctl.api.Problem;
 import io.raftctl.node.Cancellation;
 import io.raftctl.server.connection.Connection;
@@ -25,7 +24,6 @@ import io.raftctl.service.budget.Share;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +88,6 @@ final class RouteExchange {
   private final Routes routes;
   private final Connection connection;
   private final Wire wire;
-  private final EventExecutor thread;
   private final PieceSender sender;
   private final Cancellation cancellation = new Cancellation();
   private final RequestMemory memory;
@@ -113,7 +110,6 @@ final class RouteExchange {
     this.routes = routes;
     this.connection = connection;
     this.wire = wire;
-    this.thread = wire.channel().eventLoop();
     this.sender = new PieceSender(connection);
     this.memory = new RequestMemory(connection.account());
     this.body = new RequestBody(connection.account(), routes.commandBytesMax());
@@ -145,7 +141,7 @@ final class RouteExchange {
               head,
               PortTls.session(wire.channel().pipeline()) != null,
               RequestClient.of(wire.channel(), head.headers()),
-              action -> thread.execute(() -> watch(action)));
+              action -> connection.execute(() -> watch(action)));
     } catch (IllegalArgumentException malformed) {
       refuse(HttpProblems.MALFORMED);
       return;
@@ -157,7 +153,7 @@ final class RouteExchange {
     RouteResponse denied = hasBody ? routes.refuseHead(request) : null;
     if (denied != null) {
       refuse(denied);
-    } else if (!body.reserve(length, () -> thread.execute(this::granted))) {
+    } else if (!body.reserve(length, () -> connection.execute(this::granted))) {
       refuse(HttpProblems.BUSY);
     } else if (body.isWaiting()) {
       wire.setPaused(true);
@@ -199,7 +195,7 @@ final class RouteExchange {
       wire.onDispatch();
       routes.handle(
           request.with(body.takeBytes(), memory, cancellation),
-          response -> thread.execute(() -> answer(response)));
+          response -> connection.execute(() -> answer(response)));
     }
   }
 
@@ -246,7 +242,7 @@ final class RouteExchange {
     if (needed == null || !wire.isOpen() || memory.hasRead()) {
       start.run();
     } else if (needed.share() == Share.READS) {
-      var _ = memory.awaitRead(needed.bytes()).thenRunAsync(start, thread);
+      var _ = memory.awaitRead(needed.bytes()).thenRunAsync(start, connection::execute);
     } else {
       streamMemory = hasPlace ? connection.account().tryTake(needed.share(), needed.bytes()) : null;
       if (streamMemory != null) {
@@ -283,11 +279,7 @@ final class RouteExchange {
     } catch (IOException | InterruptedException | RuntimeException e) {
       end = wire::abort;
     }
-    try {
-      thread.execute(end);
-    } catch (RejectedExecutionException stopped) {
-      // The connection is closed.
-    }
+    connection.execute(end);
   }
 
   /// Writes the rest of a body. A short one needs no memory of the budget, so that probes are
@@ -369,7 +361,8 @@ final class RouteExchange {
 
   private void abortAfter(Duration time) {
     cancelDeadline();
-    deadline = thread.schedule(wire::abort, time.toNanos(), TimeUnit.NANOSECONDS);
+    deadline =
+        wire.channel().eventLoop().schedule(wire::abort, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void cancelDeadline() {
