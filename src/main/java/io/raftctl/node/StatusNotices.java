@@ -32,7 +32,7 @@ final class StatusNotices {
   void notice(NodeStatus before, NodeStatus now) {
     if (!before.members().equals(now.members())) {
       listener.membersChanged(now.members());
-      noticeRejoins(before.members(), now.members());
+      noticeRejoins(now.id(), before.members(), now.members());
     }
 
     noticeDamage(now.id(), before.damage(), now.damage());
@@ -79,11 +79,15 @@ final class StatusNotices {
             + (leader == null || leader.equals(now.id()) ? "" : " of " + leader));
   }
 
-  private void noticeRejoins(Configuration before, Configuration now) {
+  /// A node that rejoins may receive the entries of its rejoin and of its promotion in one turn, so
+  /// that no status shows it as a learner.
+  private void noticeRejoins(NodeId self, Configuration before, Configuration now) {
     for (NodeId node : now.rejoins().keySet()) {
-      if (now.learners().contains(node) && now.rejoinsOf(node) > before.rejoinsOf(node)) {
+      boolean hasRejoined = now.rejoinsOf(node) > before.rejoinsOf(node);
+      boolean wasJoining = before.joining().contains(node) || (hasRejoined && node.equals(self));
+      if (hasRejoined && now.learners().contains(node)) {
         log.accept("node " + node + " rejoins with a new data directory, as a learner");
-      } else if (before.joining().contains(node) && now.votes(node)) {
+      } else if (wasJoining && now.votes(node)) {
         log.accept("node " + node + " has caught up, and is a voter again");
       }
     }

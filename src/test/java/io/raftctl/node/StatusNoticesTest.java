@@ -6,6 +6,9 @@ import io.raftctl.api.NodeLog;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.repair.Damage;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -13,6 +16,13 @@ import org.junit.jupiter.api.Test;
 
 /// The lines for the operator about changes of a node's status.
 class StatusNoticesTest {
+  private static final NodeId REJOINER = new NodeId("2");
+  private static final Configuration FOUNDED =
+      Configuration.of(List.of(new NodeId("1"), REJOINER, new NodeId("3")));
+  private static final Configuration REJOINING = FOUNDED.rejoining(REJOINER, 7);
+  private static final Configuration PROMOTED =
+      MembershipChange.promotion(REJOINING, REJOINER).from(REJOINING);
+
   private final List<String> lines = new ArrayList<>();
 
   private final NodeListener listener =
@@ -34,13 +44,15 @@ class StatusNoticesTest {
         public void halted(String reason, Throwable cause) {}
       };
 
+  private final StatusNotices notices =
+      new StatusNotices(listener, listener.log(), new NodeCounters(NodeClock.SYSTEM));
+
   private String aboutLostVote(String... awaited) {
     TreeSet<NodeId> nodes = new TreeSet<>();
     for (String id : awaited) {
       nodes.add(new NodeId(id));
     }
-    new StatusNotices(listener, listener.log(), new NodeCounters(NodeClock.SYSTEM))
-        .noticeAwaitedTerms(nodes);
+    notices.noticeAwaitedTerms(nodes);
     return lines.getLast();
   }
 
@@ -49,5 +61,53 @@ class StatusNoticesTest {
     assertThat(aboutLostVote())
         .isEqualTo("its term and vote are lost: it takes no part in votes and commits yet");
     assertThat(aboutLostVote("2", "3")).contains("until nodes [2, 3] have reported their terms");
+  }
+
+  @Test
+  void rejoinAndPromotionAreReported() {
+    notices.notice(status(REJOINER, FOUNDED), status(REJOINER, REJOINING));
+    notices.notice(status(REJOINER, REJOINING), status(REJOINER, PROMOTED));
+
+    assertThat(lines)
+        .containsExactly(
+            "node 2 rejoins with a new data directory, as a learner",
+            "node 2 has caught up, and is a voter again");
+  }
+
+  @Test
+  void ownPromotionIsReportedIfItArrivesTogetherWithTheRejoin() {
+    notices.notice(status(REJOINER, FOUNDED), status(REJOINER, PROMOTED));
+
+    assertThat(lines).containsExactly("node 2 has caught up, and is a voter again");
+  }
+
+  @Test
+  void newMemberDoesNotReportAnEarlierRejoin() {
+    NodeId added = new NodeId("4");
+    notices.notice(status(added, Configuration.EMPTY), status(added, PROMOTED));
+
+    assertThat(lines).isEmpty();
+  }
+
+  private static NodeStatus status(NodeId id, Configuration members) {
+    return new NodeStatus(
+        id,
+        NodeRole.FOLLOWER,
+        0,
+        null,
+        0,
+        0,
+        1,
+        0,
+        0,
+        0,
+        Damage.NONE,
+        false,
+        false,
+        null,
+        null,
+        members,
+        members,
+        new TreeSet<>());
   }
 }

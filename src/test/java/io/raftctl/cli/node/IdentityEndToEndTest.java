@@ -73,7 +73,14 @@ class IdentityEndToEndTest {
 
   private void awaitRejoin(int id) throws Exception {
     Await.until(
-        "node " + id + " votes again", () -> shell.log("" + id).contains("is a voter again"));
+        "node " + id + " votes again",
+        () -> {
+          String log = shell.log("" + id);
+          if (!log.contains("is a voter again")) {
+            throw new IllegalStateException("its log is:\n" + log);
+          }
+          return true;
+        });
     shell.run("wait", "converged", "--timeout=1m").assertExit(0);
     Await.until("status has only its table", () -> shell.run("status").out().lines().count() == 5);
   }
