@@ -246,6 +246,8 @@ class LauncherEndToEndTest extends InstalledLauncher {
       for (String command : List.of("node", "bench")) {
         ProcessRun run = raftctl(command).with("RAFTCTL_JAVA_HOME", java.toString()).run();
         assertThat(run.out()).contains("+UseG1GC").doesNotContain("TieredStopAtLevel");
+        assertThat(run.out().contains("+UseTransparentHugePages"))
+            .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage")));
         assertThat(run.out().contains("TrimNativeHeapInterval"))
             .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm")));
       }
