@@ -71,6 +71,7 @@ public class Node {
   private final AccessTable copy;
   private volatile NodeStatus status;
   private volatile @Nullable Parts parts;
+  private volatile boolean knowsUsers;
   private volatile Runnable onCorruptValue = () -> {};
 
   /// @param copy the tokens and users that the node knew before its start
@@ -88,6 +89,9 @@ public class Node {
   /// Passes requests on to the loop from now on.
   public void begin(Parts started, NodeStatus first) {
     status = first;
+    NodeIdentity own = started.loop.identity();
+    boolean isRestored = !own.cluster().isFounded() && !own.cluster().isEmpty();
+    knowsUsers = own.isRecorded() || isRestored || first.damage().any();
     parts = started;
   }
 
@@ -103,6 +107,10 @@ public class Node {
       catchUp.turned(now.term(), now.leader());
     }
     status = now;
+    if (!knowsUsers && parts != null && now.appliedIndex() == now.commitIndex()) {
+      knowsUsers =
+          now.committedMembers().isRecorded(now.id(), parts().loop.identity().incarnation());
+    }
     conditions.forEach(Runnable::run);
     while (!afterTurn.isEmpty()) {
       afterTurn.remove().run();
@@ -397,5 +405,11 @@ public class Node {
   /// older than one that it has shown before the start.
   public boolean hasCaughtUpOnce() {
     return catchUp.wasOver();
+  }
+
+  /// Whether this node has the users and tokens of a time after its directory was created. A node
+  /// that began empty passes through all earlier ones while it receives the log.
+  public boolean knowsUsers() {
+    return knowsUsers || hasCaughtUpOnce();
   }
 }

@@ -20,6 +20,7 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.HealthProbe;
 import io.raftctl.server.etcd.json.JsonGateway;
+import io.raftctl.server.http.RequestClient;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
@@ -37,6 +38,7 @@ import io.raftctl.server.routes.Router;
 import io.raftctl.server.routes.ToolRoutes;
 import io.raftctl.server.routes.UsageRoute;
 import io.raftctl.service.AccessControl;
+import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
@@ -174,7 +176,7 @@ final class RouteTable {
 
   private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
     requireKnownUsersIfAny(caller);
-    return completedFuture(page.events(request));
+    return completedFuture(page.events(request, RequestClient.onBehalfOf(caller)));
   }
 
   private RouteResponse keys(RouteRequest request, Caller caller) {
@@ -183,6 +185,7 @@ final class RouteTable {
     if (store == null) {
       throw RequestException.noRoute(request.route());
     }
+    Admission.requireKnownUsers(served.node(), caller);
     return new AppliedKeys(served, store).answer(request, caller);
   }
 

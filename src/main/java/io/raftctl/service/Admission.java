@@ -109,6 +109,14 @@ public final class Admission {
     return command;
   }
 
+  /// Admits a request that nothing checks again with the current users: a read of this node's own
+  /// state, or a request that this node sends to a peer with its own identity.
+  public static void requireKnownUsers(Node node, Caller caller) {
+    if (!node.knowsUsers() && !caller.permissions().equals(Permissions.NODE)) {
+      throw RequestException.notCaughtUp();
+    }
+  }
+
   /// A new leader may not have applied the last change of the users yet.
   ///
   /// @param request null if the write is no request to the store, or was admitted a moment ago

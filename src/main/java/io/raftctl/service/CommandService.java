@@ -221,6 +221,9 @@ public final class CommandService {
           "submit it as a command");
     }
     admission.admit(caller, command);
+    if (consistency == Consistency.STALE) {
+      Admission.requireKnownUsers(node, caller);
+    }
     long changedAt = node.access().changedAt();
     Consumer<Answer> observed = caller.log().observe(command, done);
     node.request(
@@ -278,6 +281,9 @@ public final class CommandService {
             answer -> {
               if (!(answer instanceof Answer.Known known)) {
                 throw problem(answer).about(id);
+              }
+              if (!cancels) {
+                caller.checkAgain();
               }
               return program == null && known.requestState() instanceof RequestState.Applied applied
                   ? new Answer.Known(

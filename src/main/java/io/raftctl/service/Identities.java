@@ -84,7 +84,7 @@ public final class Identities {
 
   Permissions ofToken(String token, boolean isPrivate) {
     boolean knowsAll = node.hasCaughtUp(); // Asked first, because the token may arrive meanwhile.
-    AccessToken found = node.access().ofHash(Tokens.hash(token));
+    AccessToken found = isReplayingUsers() ? null : node.access().ofHash(Tokens.hash(token));
     // A token for metrics reads no keys, and Prometheus has no other identity without TLS.
     if (!isPrivate && (found == null || permissions(found).allow(ClientRole.READ))) {
       throw new RequestException(
@@ -104,6 +104,11 @@ public final class Identities {
     return permissions(found);
   }
 
+  /// Whether this node may have a token or a password that was revoked long ago.
+  private boolean isReplayingUsers() {
+    return node.identity() != null && !node.knowsUsers();
+  }
+
   private static Permissions permissions(AccessToken token) {
     Set<ClientRole> roles = EnumSet.allOf(ClientRole.class);
     roles.removeIf(role -> !token.roles().contains(role.text()));
@@ -118,7 +123,7 @@ public final class Identities {
   Permissions ofLogin(String token, boolean isNew) {
     boolean knowsAll = node.hasCaughtUp();
     UserTable users = users();
-    String user = logins.userOf(users, token, isNew);
+    String user = isReplayingUsers() ? null : logins.userOf(users, token, isNew);
     if (user != null) {
       return ofUser(user);
     }

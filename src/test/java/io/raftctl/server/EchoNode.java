@@ -315,4 +315,9 @@ public final class EchoNode extends Node implements AutoCloseable {
   public ClusterIdentity cluster() {
     return identity == null ? ClusterIdentity.NONE : identity.cluster();
   }
+
+  @Override
+  public boolean knowsUsers() {
+    return true;
+  }
 }

@@ -9,6 +9,7 @@ import io.raftctl.cli.Shell;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.UserLogin;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.ThreeNodes;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
 import io.raftctl.testing.Await;
@@ -384,7 +385,11 @@ class UserPermissionsTest {
 
   @Test
   void nodeThatMayHaveMissedTheFirstUserAnswersOnlyEventsAndStaleReads() throws Exception {
-    try (NodeServer alone = TestNodes.start(settings("alone", 3), _ -> {})) {
+    NodeSettings settings;
+    try (ThreeNodes cluster = new ThreeNodes(folder.resolve("three"))) {
+      settings = cluster.settings(new NodeId("1"));
+    }
+    try (NodeServer alone = TestNodes.start(settings, _ -> {})) {
       String read = "{'command':'get a','consistency':'%s','timeoutMillis':%d}";
       assertThat(
               send(alone.address(), "stranger", "/v1/read", read.formatted("linearizable", 100))

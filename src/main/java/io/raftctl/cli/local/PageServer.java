@@ -32,6 +32,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// Serves the live page of a local cluster on a port of its own.
@@ -103,7 +104,7 @@ final class PageServer implements Routes, AutoCloseable {
       }
       return switch (request.route()) {
         case "GET /" -> page.page();
-        case "GET /v1/events" -> page.events(request);
+        case "GET /v1/events" -> page.events(request, Map.of());
         case "POST /v1/process" -> process(request);
         case "GET /v1/cluster",
             "GET /v1/health",

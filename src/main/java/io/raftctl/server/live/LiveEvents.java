@@ -74,34 +74,43 @@ public final class LiveEvents {
   }
 
   /// The events of all nodes: first the kept ones and the state of each node, then new ones.
-  public Stream cluster(EventRequest request) {
+  ///
+  /// @param onBehalfOf the headers that name the reader's user. Each node checks that user itself,
+  ///   because this one may not know that Auth is on
+  public Stream cluster(EventRequest request, Map<String, String> onBehalfOf) {
     return limited(
         target -> {
           EventSink reader = writer(target);
           EventRequest later = request.after(kept.pass(request.afterMicros(), reader));
-          cluster(later, kept.cutLinks(), reader);
+          cluster(later, onBehalfOf, kept.cutLinks(), reader);
         });
   }
 
   /// Passes the events of all nodes to a recording in this process, until the calling thread is
   /// interrupted.
   public void record(EventSink recording) throws IOException {
-    cluster(new EventRequest(0, true, Purpose.RECORD), Map.of(), recording);
+    cluster(new EventRequest(0, true, Purpose.RECORD), Map.of(), Map.of(), recording);
   }
 
   /// @param cut as in [KeptEvents#cutLinks()]
-  private void cluster(EventRequest request, Map<String, JsonArray> cut, EventSink reader)
+  private void cluster(
+      EventRequest request,
+      Map<String, String> onBehalfOf,
+      Map<String, JsonArray> cut,
+      EventSink reader)
       throws IOException {
     BooleanSupplier cutOff = own == null ? () -> false : own.cutOff();
-    ClusterEvents events = new ClusterEvents(nodes, this::connect, cutOff, clockMicros, request);
+    ClusterEvents events =
+        new ClusterEvents(
+            nodes, (node, at) -> connect(node, at, onBehalfOf), cutOff, clockMicros, request);
     events.startWith(cut);
     events.pass(reader);
   }
 
-  private EventSource connect(NodeId node, Address address) {
+  private EventSource connect(NodeId node, Address address, Map<String, String> headers) {
     return own != null && node.equals(own.id())
         ? own
-        : new RemoteEvents(node.value(), address, credentials, clockMicros);
+        : new RemoteEvents(node.value(), address, credentials, headers, clockMicros);
   }
 
   /// The events of the node in this process alone.

@@ -20,6 +20,7 @@ import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,16 +42,22 @@ final class RemoteEvents implements EventSource {
   private final String id;
   private final Address address;
   private final ClientCredentials credentials;
+  private final Map<String, String> headers;
   private final LongSupplier clockMicros;
 
   /// The time of the last event, by the clock of the node; 0 before the first one.
   private long lastRemoteMicros;
 
   RemoteEvents(
-      String id, Address address, ClientCredentials credentials, LongSupplier clockMicros) {
+      String id,
+      Address address,
+      ClientCredentials credentials,
+      Map<String, String> headers,
+      LongSupplier clockMicros) {
     this.id = id;
     this.address = address;
     this.credentials = credentials;
+    this.headers = headers;
     this.clockMicros = clockMicros;
   }
 
@@ -90,6 +97,7 @@ final class RemoteEvents implements EventSource {
 
   private HttpURLConnection open(String path) throws IOException {
     HttpURLConnection open = SingleRequest.open(address.toString(), credentials, path);
+    headers.forEach(open::setRequestProperty);
     open.setConnectTimeout(CONNECT_MILLIS_MAX);
     open.setReadTimeout(SILENCE_MILLIS_MAX);
     return open;

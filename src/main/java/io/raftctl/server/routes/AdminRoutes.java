@@ -147,7 +147,7 @@ public final class AdminRoutes {
     NodeId node = from != null ? from : Objects.requireNonNullElse(named, served.id());
     Duration time = json.millis("forMillis", 1, FaultLimits.TIME_MAX);
     if (time == null) {
-      return ok(admin.changeLinks(node, link, cuts).json());
+      return ok(admin.changeLinks(caller, node, link, cuts).json());
     }
     // Over gRPC, a node of an earlier release would ignore the time. Over HTTP, it refuses it.
     return node.equals(served.id())

@@ -28,7 +28,9 @@ public final class LivePage {
   }
 
   /// Answers `GET /v1/events`. A browser that lost the connection names the last event that it has.
-  public RouteResponse events(RouteRequest request) {
+  ///
+  /// @param onBehalfOf the headers that name the reader's user to other nodes
+  public RouteResponse events(RouteRequest request, Map<String, String> onBehalfOf) {
     Map<String, String> query = request.query();
     String node = query.get("node");
     if (node != null && !NodeId.isLegal(node)) {
@@ -48,7 +50,7 @@ public final class LivePage {
             !Boolean.FALSE.equals(request.flag("follow")),
             Boolean.TRUE.equals(request.flag("record")) ? Purpose.RECORD : Purpose.VIEW);
     RouteResponse.Stream stream =
-        node == null ? events.cluster(wanted) : events.node(new NodeId(node), wanted);
+        node == null ? events.cluster(wanted, onBehalfOf) : events.node(new NodeId(node), wanted);
     return RouteResponse.streamed(200, "text/event-stream", stream);
   }
 }

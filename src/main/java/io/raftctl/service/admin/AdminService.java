@@ -15,6 +15,7 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
@@ -138,10 +139,12 @@ public final class AdminService {
   /// Cuts or heals links at a node, and waits for it.
   ///
   /// @param link one direction, or null for all links of the node
-  public BlockedLinks changeLinks(NodeId node, @Nullable Link link, boolean cuts) {
-    return node.equals(served.id())
-        ? served.faults().change(link, cuts)
-        : peers.changeLinks(node, link, cuts);
+  public BlockedLinks changeLinks(Caller caller, NodeId node, @Nullable Link link, boolean cuts) {
+    if (node.equals(served.id())) {
+      return served.faults().change(link, cuts);
+    }
+    Admission.requireKnownUsers(served.node(), caller);
+    return peers.changeLinks(node, link, cuts);
   }
 
   /// Committed entries from an index on, about a megabyte at most.
@@ -183,6 +186,7 @@ public final class AdminService {
   /// Refuses to show entries to a client without an identity until this node has caught up after
   /// its start. Auth may have been enabled while the node was down.
   public void requireKnownUsers(Caller caller) {
+    Admission.requireKnownUsers(served.node(), caller);
     if (caller.permissions().needAuthOff()
         && served.store() != null
         && !served.node().hasCaughtUpOnce()) {

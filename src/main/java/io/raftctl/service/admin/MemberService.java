@@ -135,6 +135,9 @@ public final class MemberService {
     // This node has no address of a leader that is being removed. It then answers "not leader",
     // and the sender tries again.
     if (leader != null && !now.leads() && !isPassedOn && addresses.get(leader) != null) {
+      if (!local.knowsUsers()) {
+        throw RequestException.notCaughtUp(); // The leader would take it for this node's request.
+      }
       CompletableFuture<?> forwarded = peers.changeMembers(leader, change, incarnation);
       cancellation.attach(forwarded);
       return forwarded;

@@ -82,7 +82,8 @@ public final class UserService {
   /// once it has caught up, because clients then go on without a login.
   private CompletableFuture<UserTable> current(Caller caller) {
     NodeStatus now = node.status();
-    boolean knowsAuth = node.hasCaughtUpOnce() || node.access().users().isEnabled();
+    boolean knowsAuth =
+        node.hasCaughtUpOnce() || (node.access().users().isEnabled() && node.knowsUsers());
     if (knowsAuth && (now.leader() == null || now.members().staysLearner(now.id()))) {
       return CompletableFuture.completedFuture(node.access().users());
     }

@@ -82,7 +82,7 @@ public final class StoreService {
     this.largeResults = new LargeResults(node, atLength);
     this.leases = new LeaseService(store, new LeaseTimes(), admission, leader, link, background);
     this.watches =
-        new WatchService(store, () -> new WatchStarts(this::newestRevision, leader), background);
+        new WatchService(store, () -> new WatchStarts(this::revisionForWatch, leader), background);
   }
 
   /// Begins the node's own work: it ends leases, compacts the history, and reports progress.
@@ -118,6 +118,7 @@ public final class StoreService {
   /// The keys of this node for a hash, which etcd gives only to root.
   public KeySpace keysToHash(Caller caller) {
     caller.permissions().requireRootIfUser();
+    Admission.requireKnownUsers(node, caller);
     Consumer<KeySpace> keepOnly = largeResults.keepValues(caller);
     KeySpace keys = localKeys();
     keepOnly.accept(keys);
@@ -310,6 +311,15 @@ public final class StoreService {
               new LeaderForwarder.Forwarding(to.leader(), node, to.isWrite(), to.hasWaited());
           return link.execute(asNode, NEWEST_REVISION).thenApply(Result::revision);
         });
+  }
+
+  /// A watch is admitted only once, so a node that has not caught up first learns the current
+  /// users.
+  private CompletableFuture<Long> revisionForWatch(Caller caller) {
+    CompletableFuture<Long> newest = newestRevision(caller);
+    return node.hasCaughtUpOnce()
+        ? newest
+        : newest.thenCompose(revision -> currentKeys(caller).thenApply(_ -> revision));
   }
 
   /// The id is chosen once, so that each attempt grants the same lease.

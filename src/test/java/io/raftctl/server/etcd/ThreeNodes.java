@@ -71,7 +71,7 @@ public final class ThreeNodes implements AutoCloseable {
     return Channels.open(io, new InetSocketAddress(server.host(), server.port()), null);
   }
 
-  private NodeSettings settings(NodeId node) {
+  public NodeSettings settings(NodeId node) {
     return TestSettings.withEtcd(
         TestSettings.plain(
             "test",

@@ -235,7 +235,7 @@ class LiveEventsTest {
       nodes.put(new NodeId("3"), new Address("127.0.0.1", paused.getLocalPort()));
       new LiveEvents(() -> nodes, ClientCredentials.NONE)
           .after(recording)
-          .cluster(new EventRequest(0, false, Purpose.VIEW))
+          .cluster(new EventRequest(0, false, Purpose.VIEW), Map.of())
           .writeTo(events);
     }
     assertThat(events.toString(StandardCharsets.UTF_8))

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,7 +128,7 @@ class RemoteEventsTest {
       throws Exception {
     List<JsonObject> taken = new ArrayList<>();
     Address address = Address.parse(node.endpoint().toString());
-    new RemoteEvents("1", address, credentials, () -> HERE)
+    new RemoteEvents("1", address, credentials, Map.of(), () -> HERE)
         .pass(new EventRequest(0, false, Purpose.VIEW), (batch, _) -> taken.addAll(batch));
     assertThat(taken).hasSize(1);
     return taken.getFirst().getLong("at");
@@ -145,6 +146,7 @@ class RemoteEventsTest {
               "1",
               new Address("127.0.0.1", paused.getLocalPort()),
               ClientCredentials.of(anonymous),
+              Map.of(),
               () -> HERE);
       assertThatThrownBy(() -> source.pass(new EventRequest(0, false, Purpose.VIEW), (_, _) -> {}))
           .isInstanceOf(SocketTimeoutException.class);
@@ -156,7 +158,7 @@ class RemoteEventsTest {
   void closedPortIsReportedAsARefusedConnection() throws Exception {
     RemoteEvents source =
         new RemoteEvents(
-            "1", Address.parse(FreePorts.address()), ClientCredentials.NONE, () -> HERE);
+            "1", Address.parse(FreePorts.address()), ClientCredentials.NONE, Map.of(), () -> HERE);
     assertThatThrownBy(() -> source.pass(new EventRequest(0, false, Purpose.VIEW), (_, _) -> {}))
         .isInstanceOf(ConnectException.class);
   }
@@ -185,7 +187,8 @@ class RemoteEventsTest {
                   : ScriptedNode.status("1", "leader", 1, "1");
             })) {
       Address address = Address.parse(node.endpoint().toString());
-      RemoteEvents source = new RemoteEvents("1", address, ClientCredentials.NONE, () -> HERE);
+      RemoteEvents source =
+          new RemoteEvents("1", address, ClientCredentials.NONE, Map.of(), () -> HERE);
       assertThatThrownBy(() -> source.pass(new EventRequest(0, false, Purpose.VIEW), (_, _) -> {}))
           .isExactlyInstanceOf(IOException.class)
           .hasMessage(address + " does not answer as a node does");
