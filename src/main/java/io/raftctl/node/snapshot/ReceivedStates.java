@@ -30,13 +30,17 @@ import org.jspecify.annotations.Nullable;
 /// core installs it, the applier discards the old state, and waits until the new one is loaded. The
 /// files of the old state are removed before that, because the new values need their space.
 ///
-/// A node also **abandons** its state, and waits for a snapshot, in two cases. Its next command may
-/// need a corrupt value that its peers have compacted; its files then stay until the snapshot is
-/// there. Or a newer snapshot has not fit beside the state for a while; then the files make room
+/// A node also **abandons** its state, and waits for a snapshot, in three cases. Its next command
+/// may need a corrupt value that its peers have compacted; its files then stay until the snapshot
+/// is there. The values of an installed snapshot may not fit for a while; a later one may be
+/// smaller. Or a newer snapshot has not fit beside the state for a while; then the files make room
 /// for it.
 public final class ReceivedStates {
   /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 50;
+
+  /// After so many loads in a row that have found no space, the node asks for another snapshot.
+  private static final int RETRIES_MAX = 40;
 
   private final SnapshotStore store;
   private final SessionMachine machine;
@@ -56,6 +60,7 @@ public final class ReceivedStates {
 
   private volatile boolean isRetryDue;
   private long ticks;
+  private int retries;
 
   /// The last applied entry of a state that needs a lost value; negative if there is none.
   private final AtomicLong stuckAfter = new AtomicLong(-1);
@@ -120,6 +125,12 @@ public final class ReceivedStates {
   ///
   /// @return the input for the core if the state is abandoned now; otherwise null
   public Input.@Nullable StateLost abandonStateIfDue(Applier applier) {
+    if (isRetryDue && retries >= RETRIES_MAX && received.isEmpty()) {
+      isRetryDue = false;
+      awaited = null;
+      isAbandoned = true;
+      return new Input.StateLost(false);
+    }
     if (stuckAfter.get() < 0 && refused.isEmpty()) {
       return null;
     }
@@ -170,6 +181,7 @@ public final class ReceivedStates {
       applier.restore(known.state());
     } else if (last.index() > applier.applied().index() || isAbandoned) {
       awaited = last;
+      retries = 0;
       applier.discardState();
       saver.removeDiscardedState(last::index, this::loadAwaited);
     }
@@ -212,6 +224,7 @@ public final class ReceivedStates {
   public void tick() {
     if (++ticks % RETRY_TICKS == 0 && isRetryDue) {
       isRetryDue = false;
+      retries++;
       moving.execute(this::loadAwaited);
     }
   }

@@ -259,7 +259,12 @@ public final class SnapshotSaver {
 
   private void measureNewest() {
     List<Snapshot> held = store.snapshots();
-    if (!held.isEmpty() && !held.getLast().equals(measured)) {
+    if (held.isEmpty()) {
+      // A reserve for a removed snapshot would take the space of the next one.
+      measured = null;
+      wholeBytes = 0;
+      fileBytes = 0;
+    } else if (!held.getLast().equals(measured)) {
       measured = held.getLast();
       wholeBytes = store.wholeBytes(measured);
       fileBytes = store.fileBytes(measured);

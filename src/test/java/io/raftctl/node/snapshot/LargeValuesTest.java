@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.node.values.ValueOptions;
+import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotWork;
@@ -252,6 +253,30 @@ class LargeValuesTest {
     follower.disk.limit(Long.MAX_VALUE);
     follower.pass();
     assertThat(follower.applier.isWaiting()).isFalse();
+    assertThat(follower.state()).isEqualTo(node.state());
+  }
+
+  @Test
+  void snapshotWhoseValuesNeverFitIsAbandonedForALaterOne() {
+    fill(node, 50, 100);
+    node.snapshot();
+    ValueNode follower = ValueNode.fresh(FormatVersion.NEWEST, ValueNode.SNAPSHOT_TOO_LONG);
+    fill(follower, 10, 100);
+    follower.receive(node.send(1_000));
+    follower.disk.limit(follower.disk.used());
+    follower.work();
+    ReceivedStates received = follower.snapshots.received();
+
+    follower.pass();
+    assertThat(received.abandonStateIfDue(follower.applier)).isNull();
+    IntStream.range(0, 40).forEach(_ -> follower.pass());
+
+    assertThat(received.abandonStateIfDue(follower.applier)).isEqualTo(new Input.StateLost(false));
+    follower.disk.limit(Long.MAX_VALUE);
+    node.put("later", 1);
+    node.snapshot();
+    follower.receive(node.send(1_000));
+    follower.pass();
     assertThat(follower.state()).isEqualTo(node.state());
   }
 
