@@ -6,7 +6,7 @@
 
   <groupId>io.raftctl</groupId>
   <artifactId>raftctl</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <name>raftctl</name>
   <description>A durable Raft cluster to run, script, break and see</description>
   <licenses>

@@ -9,7 +9,8 @@ public enum ReleasedJar {
   RELEASE_0_2("0.2.0", FormatVersion.RELEASE_0_2),
   RELEASE_0_3("0.3.0", FormatVersion.RELEASE_0_3),
   RELEASE_0_4("0.4.0", FormatVersion.RELEASE_0_4),
-  RELEASE_0_5("0.5.0", FormatVersion.RELEASE_0_5);
+  RELEASE_0_5("0.5.0", FormatVersion.RELEASE_0_5),
+  RELEASE_0_6("0.6.0", FormatVersion.RELEASE_0_6);
 
   private final String version;
   private final int formats;
