@@ -3,7 +3,8 @@
 # Push the image of dist/docker/ to a registry that the cluster reads, and write its name into this
 # file. Each pod is a node with a volume of its own, and the pod's name is its id. The headless service
 # gives each pod a host name, by which its peers reach it.
-# For TLS, see docs/operate/docker.md: among other things, all probes need `scheme: HTTPS`.
+# To change the number of nodes, follow docs/operate/docker.md: the members have to change first.
+# That page also has the steps for TLS, with which all probes need `scheme: HTTPS`.
 # Blocking is off, because everybody who reaches the operator port of a pod could cut off its node.
 apiVersion: v1
 kind: Service

@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// and on a follower it grows only with the log that has arrived. So the node sends itself a
 /// linearizable read (thesis §6.4), and waits for its answer.
 ///
-/// The loop's thread owns it, except for [#isOver] and [#wasOver].
+/// The loop's thread owns it, except for [#isOver].
 final class CatchUp {
   /// A read without an answer is repeated after this time.
   private static final long READ_TICKS_MAX = 10_000;
 
   private final PendingRequests pending;
   private final Consumer<? super Input> toCore;
+  private final Runnable onOver;
   private long term;
   private @Nullable NodeId leader;
 
@@ -32,10 +33,11 @@ final class CatchUp {
   private long failedTick = -1;
 
   private volatile boolean isOver;
-  private volatile boolean wasOver;
 
   /// @param toCore takes an input for the next turn
-  CatchUp(PendingRequests pending, Consumer<? super Input> toCore) {
+  /// @param onOver runs each time that the node has caught up
+  CatchUp(PendingRequests pending, Consumer<? super Input> toCore, Runnable onOver) {
+    this.onOver = onOver;
     this.pending = pending;
     this.toCore = toCore;
   }
@@ -65,7 +67,7 @@ final class CatchUp {
       isReading = false;
       isOver = answer instanceof Answer.Done;
       if (isOver) {
-        wasOver = true;
+        onOver.run();
       }
       failedTick = isOver ? -1 : pending.ticks();
     }
@@ -74,10 +76,5 @@ final class CatchUp {
   /// Whether it has applied all that. False while it knows no leader. Any thread may call this.
   boolean isOver() {
     return isOver;
-  }
-
-  /// Whether [#isOver] has been true since the start. Any thread may call this.
-  boolean wasOver() {
-    return wasOver;
   }
 }

@@ -18,6 +18,7 @@ import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionMachine;
+import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import java.time.Duration;
@@ -63,7 +64,9 @@ public class Node {
 
   private final PendingRequests pending = new PendingRequests();
   private final NodeCounters counters;
-  private final CatchUp catchUp = new CatchUp(pending, input -> parts().put.accept(input));
+  private final CatchUp catchUp =
+      new CatchUp(pending, input -> parts().put.accept(input), this::advance);
+  private final AtomicReference<Lifecycle> lifecycle = new AtomicReference<>(Lifecycle.START);
   private final AtomicReference<@Nullable String> halted = new AtomicReference<>();
   private final Queue<Runnable> conditions = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> afterTurn = new ConcurrentLinkedQueue<>();
@@ -71,7 +74,6 @@ public class Node {
   private final AccessTable copy;
   private volatile NodeStatus status;
   private volatile @Nullable Parts parts;
-  private volatile boolean knowsUsers;
   private volatile Runnable onCorruptValue = () -> {};
 
   /// @param copy the tokens and users that the node knew before its start
@@ -89,10 +91,8 @@ public class Node {
   /// Passes requests on to the loop from now on.
   public void begin(Parts started, NodeStatus first) {
     status = first;
-    NodeIdentity own = started.loop.identity();
-    boolean isRestored = !own.cluster().isFounded() && !own.cluster().isEmpty();
-    knowsUsers = own.isRecorded() || isRestored || first.damage().any();
     parts = started;
+    lifecycle.updateAndGet(now -> now.loaded(first, started.loop.identity()));
   }
 
   private Parts parts() {
@@ -107,19 +107,43 @@ public class Node {
       catchUp.turned(now.term(), now.leader());
     }
     status = now;
-    if (!knowsUsers && parts != null && now.appliedIndex() == now.commitIndex()) {
-      knowsUsers =
-          now.committedMembers().isRecorded(now.id(), parts().loop.identity().incarnation());
-    }
+    advance();
     conditions.forEach(Runnable::run);
     while (!afterTurn.isEmpty()) {
       afterTurn.remove().run();
     }
   }
 
+  private void advance() {
+    Parts started = parts;
+    if (started != null) {
+      long incarnation = started.loop.identity().incarnation();
+      lifecycle.updateAndGet(now -> now.turned(status, incarnation, catchUp.isOver()));
+    }
+  }
+
+  public Lifecycle lifecycle() {
+    return Objects.requireNonNull(lifecycle.get());
+  }
+
+  /// Ends the node's readiness. It still answers requests.
+  public void beginStop() {
+    lifecycle.updateAndGet(Lifecycle::stopping);
+  }
+
   /// Refuses further requests, and returns whether this was the first reason to do so.
   public boolean halt(String reason) {
-    return halted.compareAndSet(null, reason);
+    boolean isFirst = halted.compareAndSet(null, reason);
+    lifecycle.updateAndGet(Lifecycle::halted);
+    return isFirst;
+  }
+
+  /// Ends the node with its next turn, as a failure of the disk in that turn would.
+  public void fail(StorageException cause) {
+    afterNextTurn(
+        () -> {
+          throw cause;
+        });
   }
 
   /// Calls `done` exactly once, on a thread of the node or on this one. It must not block.
@@ -234,10 +258,16 @@ public class Node {
     return started == null ? null : started.loop.snapshots().values();
   }
 
+  /// The data directory; null until the node has begun.
+  public @Nullable Disk disk() {
+    ValueStore values = values();
+    return values == null ? null : values.files().disk();
+  }
+
   /// The free space of the node's disk; null if it is unknown. It asks the file system.
   public @Nullable Long freeBytes() {
-    ValueStore values = values();
-    long free = values == null ? Long.MAX_VALUE : values.files().disk().freeBytes();
+    Disk disk = disk();
+    long free = disk == null ? Long.MAX_VALUE : disk.freeBytes();
     return free == Long.MAX_VALUE ? null : free;
   }
 
@@ -392,24 +422,14 @@ public class Node {
     if (started == null) {
       return copy;
     }
-    return hasCaughtUpOnce() ? started.sessions.access() : started.sessions.access().orNewer(copy);
+    return lifecycle().hasCaughtUp()
+        ? started.sessions.access()
+        : started.sessions.access().orNewer(copy);
   }
 
   /// Whether this node has applied everything that was committed before it began to lead, or to
   /// follow its leader. False after a start until then, and while it knows no leader.
   public boolean hasCaughtUp() {
-    return catchUp.isOver();
-  }
-
-  /// Whether this node has caught up at some time since its start. Until then, its state may be
-  /// older than one that it has shown before the start.
-  public boolean hasCaughtUpOnce() {
-    return catchUp.wasOver();
-  }
-
-  /// Whether this node has the users and tokens of a time after its directory was created. A node
-  /// that began empty passes through all earlier ones while it receives the log.
-  public boolean knowsUsers() {
-    return knowsUsers || hasCaughtUpOnce();
+    return catchUp.isOver() && lifecycle().hasCaughtUp();
   }
 }

@@ -123,8 +123,8 @@ public record NodeStatus(
     return role == NodeRole.LEADER;
   }
 
-  /// The nodes whose removal is committed. They can never be members again.
-  public SortedSet<NodeId> removed() {
-    return committedMembers.removed();
+  /// Whether the removal of a node is committed, and no later entry adds it again.
+  public boolean isRemoved(NodeId node) {
+    return committedMembers.removed().contains(node) && !members.contains(node);
   }
 }

@@ -85,7 +85,7 @@ final class StatusNotices {
     for (NodeId node : now.rejoins().keySet()) {
       boolean hasRejoined = now.rejoinsOf(node) > before.rejoinsOf(node);
       boolean wasJoining = before.joining().contains(node) || (hasRejoined && node.equals(self));
-      if (hasRejoined && now.learners().contains(node)) {
+      if (hasRejoined && now.learners().contains(node) && !before.removed().contains(node)) {
         log.accept("node " + node + " rejoins with a new data directory, as a learner");
       } else if (wasJoining && now.votes(node)) {
         log.accept("node " + node + " has caught up, and is a voter again");

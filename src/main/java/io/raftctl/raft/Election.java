@@ -366,8 +366,7 @@ final class Election {
 
   /// The members that have not reported their terms to this node, which has lost its own.
   SortedSet<NodeId> awaited(ReportedTerms reportedTerms) {
-    return reportedTerms.missing(
-        state.members().members(), state.configurations.at(state.commitIndex).removed());
+    return reportedTerms.missing(state.members(), state.removedForCertain());
   }
 
   /// Reports this node's term, once it is synced. A node that has lost its own term has nothing to
@@ -404,9 +403,9 @@ final class Election {
         : List.of(latest);
   }
 
-  void onTermReply(Message.TermReply reply) {
+  void onTermReply(Message.TermReply reply, @Nullable NodeIdentity sender) {
     if (state.reportedTerms != null) {
-      state.reportedTerms.take(reply.from(), reply.number(), reply.term(), reply.members());
+      state.reportedTerms.take(reply, sender == null ? List.of() : sender.records().keySet());
       regain(state.reportedTerms);
     }
   }

@@ -85,7 +85,7 @@ final class IdentityCheck {
       return false;
     }
     if (state.members().hasOtherIncarnation(message.from(), received.incarnation())) {
-      noteRejoin(sender);
+      noteRejoin(sender, received.formats());
       if (!mayHaveRejoined(message, sender)) {
         return false;
       }
@@ -142,12 +142,15 @@ final class IdentityCheck {
     }
   }
 
-  private void noteRejoin(@Nullable NodeIdentity sender) {
+  /// The release of the new directory counts for the member. Otherwise a member that has lost its
+  /// disk would hold back the formats that its rejoin needs.
+  private void noteRejoin(@Nullable NodeIdentity sender, int formats) {
     if (state.role instanceof Role.Leader leader
         && sender != null
         && sender.mayRejoin()
         && !sender.isReplacedIn(state.members())) {
       leader.rejoining = sender;
+      state.seenFormats.put(sender.id(), formats);
     }
   }
 

@@ -211,8 +211,11 @@ final class Membership {
   ///
   /// Leaders are never ignored, because a removed node may lead until its removal is committed. Nor
   /// is an unknown node ignored: entries that this node lacks may make it a member.
-  boolean ignores(Message message) {
-    return message instanceof Message.FromCandidate candidate && isRemoved(candidate);
+  boolean ignores(Input.Received received) {
+    NodeIdentity sender = received.sender();
+    return received.message() instanceof Message.FromCandidate candidate
+        && isRemoved(candidate)
+        && (sender == null || !sender.hasReturnedAfter(state.members()));
   }
 
   /// Whether the candidate was removed.
@@ -221,7 +224,7 @@ final class Membership {
   /// count if the candidate has entries of a later term: its log may be the only one that can win.
   private boolean isRemoved(Message.FromCandidate candidate) {
     NodeId node = candidate.from();
-    if (state.configurations.at(state.commitIndex).removed().contains(node)) {
+    if (state.removedForCertain().contains(node)) {
       return true;
     }
     return state.members().removed().contains(node)

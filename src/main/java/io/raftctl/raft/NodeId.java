@@ -3,7 +3,7 @@ package io.raftctl.raft;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The name of a node, unique in its cluster and never used again once the node is gone.
+/// The name of a node, unique in its cluster.
 ///
 /// One to 64 characters out of letters, digits, `.`, `_` and `-`. Ids that are numbers come first
 /// and in the order of their numbers, so that a list of nodes reads 1, 2, 10.

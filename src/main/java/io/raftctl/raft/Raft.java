@@ -192,7 +192,7 @@ public final class Raft {
       return;
     }
     repair.noteSender(message.from()); // Even a removed node may hold the lost entries.
-    if (membership.ignores(message)) {
+    if (membership.ignores(received)) {
       return;
     }
     membership.noteSender(received);
@@ -201,7 +201,7 @@ public final class Raft {
     }
     Message trusted = membership.trusted(received);
     if (trusted != null) {
-      dispatch(trusted, received.incarnation());
+      dispatch(trusted, received);
     }
   }
 
@@ -244,9 +244,9 @@ public final class Raft {
     }
   }
 
-  private void dispatch(Message message, long incarnation) {
+  private void dispatch(Message message, Input.Received received) {
     switch (message) {
-      case Message.RequestVote request -> election.onRequestVote(request, incarnation);
+      case Message.RequestVote request -> election.onRequestVote(request, received.incarnation());
       case Message.VoteReply reply -> election.onVoteReply(reply);
       case Message.RequestPreVote request -> election.onRequestPreVote(request);
       case Message.PreVoteReply reply -> election.onPreVoteReply(reply);
@@ -265,7 +265,7 @@ public final class Raft {
       case Message.RequestChunk request -> snapshots.onRequestChunk(request);
       case Message.ChunkReply reply -> repair.onChunkReply(reply);
       case Message.RequestTerm request -> election.onRequestTerm(request);
-      case Message.TermReply reply -> election.onTermReply(reply);
+      case Message.TermReply reply -> election.onTermReply(reply, received.sender());
     }
   }
 

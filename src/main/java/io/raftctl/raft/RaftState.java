@@ -12,7 +12,9 @@ import io.raftctl.raft.progress.DurableIndex;
 import io.raftctl.raft.progress.Progress;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -191,6 +193,13 @@ final class RaftState {
     return Math.max(common, now.formats());
   }
 
+  /// The nodes whose removal is committed, and that no later entry adds again.
+  SortedSet<NodeId> removedForCertain() {
+    TreeSet<NodeId> removed = new TreeSet<>(configurations.at(commitIndex).removed());
+    removed.removeIf(members()::contains);
+    return removed;
+  }
+
   /// All other members, learners included, in the order of their ids.
   List<NodeId> others() {
     return members().members().stream().filter(node -> !node.equals(id())).toList();
@@ -255,6 +264,10 @@ final class RaftState {
       Configuration configuration = ConfigurationFormat.decode(entry.data());
       assert configuration.formats() <= config.formats() : "newer formats at an older node";
       configurations.append(entry.index(), configuration);
+      // A removed node may return with another directory.
+      seenIncarnations
+          .keySet()
+          .removeIf(it -> !it.equals(id()) && configuration.removed().contains(it));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.raftctl.raft;
 
+import io.raftctl.raft.members.Configuration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -44,7 +46,7 @@ import java.util.TreeSet;
 /// Entries that were committed before the loss stay committed. They are in the log, and their terms
 /// keep out every earlier leader.
 final class ReportedTerms {
-  private record TermReport(long term, List<NodeId> members) {}
+  private record TermReport(long term, List<NodeId> members, Collection<NodeId> recorded) {}
 
   private final NodeId self;
 
@@ -82,10 +84,10 @@ final class ReportedTerms {
 
   /// Takes an answer. An answer to an earlier run's question does not count.
   ///
-  /// @param members the members that the sender reports
-  void take(NodeId from, long answered, long term, List<NodeId> members) {
-    if (answered == number) {
-      reports.put(from, new TermReport(term, members));
+  /// @param recorded the members whose directories the sender's latest configuration records
+  void take(Message.TermReply reply, Collection<NodeId> recorded) {
+    if (reply.number() == number) {
+      reports.put(reply.from(), new TermReport(reply.term(), reply.members(), recorded));
     }
   }
 
@@ -93,10 +95,19 @@ final class ReportedTerms {
   ///
   /// @param members the members by this node's log
   /// @param removed the nodes whose removal is committed; earlier reports may still name them
-  SortedSet<NodeId> missing(Collection<NodeId> members, Collection<NodeId> removed) {
-    TreeSet<NodeId> missing = new TreeSet<>(members);
+  SortedSet<NodeId> missing(Configuration members, Collection<NodeId> removed) {
+    TreeSet<NodeId> missing = new TreeSet<>(members.members());
     reports.values().forEach(report -> missing.addAll(report.members));
-    missing.removeAll(reports.keySet());
+    // If a report records a removed node, either its sender is behind, or that node was added again
+    // and may have the forgotten vote. The sender is asked until the two logs agree. Nothing was
+    // added unnoticed if the others can commit nothing without this node.
+    boolean mayLackReturn = members.hasQuorum(node -> !node.equals(self));
+    reports.forEach(
+        (node, report) -> {
+          if (!mayLackReturn || Collections.disjoint(report.recorded, removed)) {
+            missing.remove(node);
+          }
+        });
     missing.removeAll(removed);
     missing.remove(self);
     return missing;

@@ -29,7 +29,7 @@ final class AccessCopy {
     AccessTable now = node.access();
     if (now.users().isUsed()
         && now.changedAt() != writtenAt
-        && node.hasCaughtUpOnce()
+        && node.lifecycle().hasCaughtUp()
         && writing.isDone()) {
       writing = CompletableFuture.runAsync(() -> write(now), Thread::startVirtualThread);
     }

@@ -18,6 +18,7 @@ import io.raftctl.transport.grpc.ShownCertificate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /// A port for clients, and perhaps for other nodes. It takes gRPC, and the HTTP routes over
@@ -25,6 +26,10 @@ import java.util.concurrent.TimeUnit;
 final class ClientPort implements AutoCloseable {
 
   private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(10);
+
+  /// gRPC's clients wait 20 s for a handshake, and pause longer after each failed attempt. So the
+  /// node never ends a held handshake before they do.
+  private static final Duration HELD_MAX = Duration.ofSeconds(30);
 
   private final Server server;
   private final PortSniffer connections;
@@ -37,6 +42,7 @@ final class ClientPort implements AutoCloseable {
   /// Binds the port. It answers requests from then on.
   ///
   /// @param offered the services of gRPC
+  /// @param takesHttp2 see [PortSniffer]
   static ClientPort bind(
       Address address,
       Routes routes,
@@ -44,11 +50,13 @@ final class ClientPort implements AutoCloseable {
       Connections all,
       IoThread io,
       PortTls tls,
-      GrpcOptions options)
+      GrpcOptions options,
+      CompletionStage<?> takesHttp2)
       throws IOException {
 
     PortSniffer connections =
-        new PortSniffer(routes, tls, all, GrpcMethods.of(offered), HANDSHAKE_MAX);
+        new PortSniffer(routes, tls, all, GrpcMethods.of(offered), HANDSHAKE_MAX, takesHttp2);
+    Duration handshakeMax = takesHttp2.toCompletableFuture().isDone() ? HANDSHAKE_MAX : HELD_MAX;
     Server server =
         connections
             .install(NettyServerBuilder.forAddress(Channels.resolve(address)))
@@ -56,7 +64,7 @@ final class ClientPort implements AutoCloseable {
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
             .directExecutor() // No service blocks.
-            .handshakeTimeout(HANDSHAKE_MAX.toSeconds(), TimeUnit.SECONDS)
+            .handshakeTimeout(handshakeMax.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)
             .maxConcurrentCallsPerConnection(options.streamsMax())
             .maxConnectionIdle(10, TimeUnit.MINUTES)

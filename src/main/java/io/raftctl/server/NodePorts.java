@@ -11,6 +11,7 @@ import io.raftctl.server.connection.Connections;
 import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.server.etcd.Listener;
 import io.raftctl.server.http.HttpPort;
+import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
@@ -59,7 +60,7 @@ final class NodePorts {
     NodeTls tls = settings.tls();
     boolean needsCredentials = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
     return new AccessControl(
-        routes.services().identities(),
+        routes.services().assembled().identities(),
         new AccessControl.Port(
             needsCredentials,
             !settings.etcd().isOfEtcdCommand(),
@@ -96,7 +97,8 @@ final class NodePorts {
     return open(peers, settings.listen(), option, access(), tls);
   }
 
-  /// Opens the ports for clients only, which answer at once.
+  /// Opens the ports for clients only. They answer HTTP/1.1 at once, and HTTP/2 once the node takes
+  /// clients.
   List<Address> openForClients() {
     List<Listener> wanted = settings.etcd().clients();
     Map<Address, Address> open = new HashMap<>();
@@ -132,7 +134,8 @@ final class NodePorts {
               connections,
               io,
               tls,
-              peers == null ? settings.etcd().api().grpc() : GrpcOptions.DEFAULT);
+              peers == null ? settings.etcd().api().grpc() : GrpcOptions.DEFAULT,
+              peers == null ? routes.services().assembled().takesClients() : PortSniffer.AT_ONCE);
       taken.accept(port::close);
       return address.withPort(port.port());
     } catch (IOException e) {
@@ -168,7 +171,7 @@ final class NodePorts {
   private AccessControl access(List<Listener> port) {
     boolean namesUsers = settings.etcd().certificatesNameUsers();
     return new AccessControl(
-        routes.services().identities(),
+        routes.services().assembled().identities(),
         AccessControl.Port.forClients(
             needsCertificate(port), namesUsers, settings.etcd().isOfEtcdCommand()));
   }

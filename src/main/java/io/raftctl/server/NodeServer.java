@@ -70,8 +70,11 @@ public final class NodeServer implements AutoCloseable {
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
 
   /// The longest time for which a stopping node waits for the requests in progress, if messages are
-  /// not delayed.
-  private static final Duration FINISH_MAX = Duration.ofSeconds(2);
+  /// not delayed. It is the time limit of a call of etcd's API.
+  private static final Duration FINISH_MAX = Duration.ofSeconds(7);
+
+  /// The same for a node that knows no leader by then. Its requests would only time out.
+  private static final Duration LEADERLESS_FINISH_MAX = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
   private final Pages pages;
@@ -81,7 +84,8 @@ public final class NodeServer implements AutoCloseable {
   private final KnownMembers knownMembers;
   private final Node node;
   private final AccessCopy accessCopy;
-  private final CompletableFuture<Void> led = new CompletableFuture<>();
+  private final CompletableFuture<?> ready;
+  private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
 
   /// The actions that release resources; the last resource is released first.
@@ -118,6 +122,7 @@ public final class NodeServer implements AutoCloseable {
     this.http = settings.http();
     this.io = new IoThread("io-" + settings.id());
     this.node = node;
+    this.ready = node.when(now -> node.lifecycle().isReady(now));
     this.accessCopy = new AccessCopy(new AccessFile(settings.data()), node, log::warn);
     long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     this.peering =
@@ -238,7 +243,6 @@ public final class NodeServer implements AutoCloseable {
 
     taken.push(accessCopy::close);
     starter.start(transport, listener(feed), taken::push);
-    noticeLeader();
     new SlowDiskLog(node.counters(), settings.data(), settings.electionTimeout(), log::warn)
         .start(io);
     if (packets != null) {
@@ -270,19 +274,12 @@ public final class NodeServer implements AutoCloseable {
         new HealthService(
             served, admin::health, settings.etcd().quotaBytes(), certificates::expiries);
     NodeServices layer =
-        new NodeServices(
-            served,
-            settings.etcd(),
-            scheme,
-            admin,
-            health,
-            peering.admission()::introduced,
-            io,
-            log);
+        new NodeServices(served, settings.etcd(), scheme, admin, health, peering, io, log);
     if (settings.etcd().isOfEtcdCommand()) {
       layer.keepAttributesIn(settings.data(), log::warn);
     }
     taken.push(layer::close);
+    var _ = layer.assembled().expulsion().thenAccept(expulsion::complete);
     NodeMetrics metrics =
         new NodeMetrics(served, layer, settings.etcd(), certificates, connections);
     RouteTable routes =
@@ -350,7 +347,6 @@ public final class NodeServer implements AutoCloseable {
       public void turned() {
         feed.turned();
         accessCopy.turned();
-        noticeLeader();
       }
 
       @Override
@@ -414,15 +410,9 @@ public final class NodeServer implements AutoCloseable {
     return http;
   }
 
-  private void noticeLeader() {
-    if (!led.isDone() && node.hasCaughtUpOnce() && node.status().leader() != null) {
-      led.complete(null);
-    }
-  }
-
-  /// Completes once the node knows a leader and has caught up, and so can serve clients.
-  public CompletableFuture<Void> led() {
-    return led;
+  /// Completes when the node is [ready][Lifecycle#isReady] for the first time.
+  public CompletableFuture<?> ready() {
+    return ready;
   }
 
   /// Completes with the reason if the node stops because of a failure. The process should end then.
@@ -432,7 +422,7 @@ public final class NodeServer implements AutoCloseable {
 
   /// Completes if the cluster does not accept this node as a member. The process should end then.
   public CompletableFuture<Expulsion> expulsion() {
-    return peering.expulsion();
+    return expulsion;
   }
 
   /// Completes if the data of this node are not those of its peers' cluster. The node runs on.
@@ -457,17 +447,23 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private void finishRequests(Connections connections) {
-    Duration limit = FINISH_MAX.plus(settings.messageDelay().multipliedBy(4));
-    CompletableFuture.anyOf(connections.drain(), halted)
-        .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+    CompletableFuture<?> finished = CompletableFuture.anyOf(connections.drain(), halted);
+    await(finished, LEADERLESS_FINISH_MAX.plus(settings.messageDelay().multipliedBy(4)));
+    if (node.status().leader() != null) {
+      await(finished, FINISH_MAX.minus(LEADERLESS_FINISH_MAX));
+    }
   }
 
-  /// Hands over the leadership, answers the requests in progress, stops the node, and closes the
-  /// ports. The ports are closed last, so that the clients of commands that are still pending learn
-  /// that their outcome is unknown.
+  private static void await(CompletableFuture<?> event, Duration limit) {
+    event.copy().completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS).join();
+  }
+
+  /// Ends the readiness, hands over the leadership, answers the requests in progress, stops the
+  /// node, and closes the ports. The ports are closed last, so that the clients of commands that
+  /// are still pending learn that their outcome is unknown.
   @Override
   public synchronized void close() {
+    node.beginStop();
     while (!taken.isEmpty()) {
       taken.pop().run();
     }

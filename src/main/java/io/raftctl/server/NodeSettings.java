@@ -9,6 +9,7 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.admin.ReservedIds;
 import io.raftctl.service.peers.PeerSettings;
+import io.raftctl.transport.Expulsion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -91,6 +92,33 @@ public record NodeSettings(
   PeerSettings ofPeers() {
     return new PeerSettings(
         paper ? cluster + " --paper" : cluster, id, members(), join, etcd.isOfEtcdCommand());
+  }
+
+  /// The settings with which this node returns to its former cluster; null if the operator has to
+  /// name that cluster.
+  public @Nullable NodeSettings returningTo(Expulsion.FormerCluster former) {
+    PeerSettings found = ofPeers().returningTo(former);
+    return found == null
+        ? null
+        : new NodeSettings(
+            paper ? cluster : found.cluster(),
+            id,
+            listen,
+            http,
+            peers,
+            found.join(),
+            data,
+            electionTimeout,
+            heartbeat,
+            messageDelay,
+            paper,
+            faults,
+            packets,
+            snapshotBytes,
+            readyFile,
+            tls,
+            etcd,
+            rejoins);
   }
 
   /// The unit of the core's time. It is fine enough to spread elections, and coarse enough to cost

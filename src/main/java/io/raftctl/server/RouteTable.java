@@ -38,10 +38,10 @@ import io.raftctl.server.routes.Router;
 import io.raftctl.server.routes.ToolRoutes;
 import io.raftctl.server.routes.UsageRoute;
 import io.raftctl.service.AccessControl;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.store.StoreService;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,6 +70,7 @@ final class RouteTable {
   private final ServedNode served;
   private final EtcdSettings settings;
   private final NodeServices services;
+  private final AssembledServices assembled;
   private final LivePage page;
   private final UnaryOperator<String> loginForm;
   private final NodeMetrics metrics;
@@ -84,6 +85,7 @@ final class RouteTable {
     this.served = served;
     this.settings = settings;
     this.services = services;
+    this.assembled = services.assembled();
     this.page = page;
     this.loginForm = loginForm;
     this.metrics = metrics;
@@ -113,7 +115,7 @@ final class RouteTable {
                   ? route.with(WITHOUT_USER)
                   : route);
     }
-    StoreService store = services.store();
+    StoreService store = assembled.store();
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
       JsonGateway gateway = services.gateway(access);
@@ -143,17 +145,18 @@ final class RouteTable {
   }
 
   private List<Route> own() {
-    CommandRoutes commands = new CommandRoutes(served, services.commands);
+    CommandRoutes commands = new CommandRoutes(served, assembled.commands());
     AdminRoutes admin =
-        new AdminRoutes(served, services.admin(), services.members, services.tokens, services.log);
+        new AdminRoutes(
+            served, assembled.admin(), assembled.members(), assembled.tokens(), services.log());
     return List.of(
         Route.of("POST /v1/submit", WRITE, commands::submit).takes("node"),
         Route.of("POST /v1/read", READ, commands::read).with(WAITS),
         Route.of("POST /v1/outcome", WRITE, commands::outcome),
         Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis", "stale"),
         quick("GET /v1/status", READ, () -> ok(served.report().json())),
-        blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin().cluster().join().json())),
-        blocking("GET /v1/health", READ, (_, _) -> ok(services.health.cluster().json())),
+        blocking("GET /v1/cluster", READ, (_, _) -> ok(assembled.admin().cluster().join().json())),
+        blocking("GET /v1/health", READ, (_, _) -> ok(assembled.health().cluster().json())),
         blocking("GET /v1/log", READ, admin::log)
             .takes("from", "waitMillis")
             .with(SHOWS_ALL_KEYS, WAITS),
@@ -161,10 +164,10 @@ final class RouteTable {
             .takes("after", "follow", "node", "record")
             .with(SHOWS_ALL_KEYS),
         blocking("GET /v1/keys", READ, this::keys).takes("node").with(SHOWS_ALL_KEYS),
-        quick("GET /v1/members", READ, () -> ok(services.members.list().json())),
+        quick("GET /v1/members", READ, () -> ok(assembled.members().list().json())),
         blocking("POST /v1/members", OPERATE, admin::changeMembers),
         Route.of("POST /v1/leader/transfer", OPERATE, admin::transfer),
-        quick("GET /v1/tokens", OPERATE, () -> ok(services.tokens.list().json())),
+        quick("GET /v1/tokens", OPERATE, () -> ok(assembled.tokens().list().json())),
         blocking("POST /v1/tokens", OPERATE, admin::createToken),
         blocking("POST /v1/tokens/revoke", OPERATE, admin::revokeToken),
         blocking("POST /v1/log-level", OPERATE, admin::setLogLevel),
@@ -175,36 +178,26 @@ final class RouteTable {
   }
 
   private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
-    requireKnownUsersIfAny(caller);
     return completedFuture(page.events(request, RequestClient.onBehalfOf(caller)));
   }
 
   private RouteResponse keys(RouteRequest request, Caller caller) {
-    requireKnownUsersIfAny(caller);
-    StoreService store = services.store();
+    StoreService store = assembled.store();
     if (store == null) {
       throw RequestException.noRoute(request.route());
     }
-    Admission.requireKnownUsers(served.node(), caller);
+    assembled.commands().admission().admitKeyPreview(caller);
     return new AppliedKeys(served, store).answer(request, caller);
-  }
-
-  /// The page shows keys and the end of the log. In a cluster without users, it also shows a node
-  /// that has had no leader since its start.
-  private void requireKnownUsersIfAny(Caller caller) {
-    if (settings.isOfEtcdCommand() || served.node().access().users().isUsed()) {
-      services.admin().requireKnownUsers(caller);
-    }
   }
 
   /// Tools look for the metrics and the health of an etcd on the ports for clients.
   private List<Route> monitoring() {
     Route metrics = blocking("GET /metrics", METRICS, this::metrics).takesAny();
-    StoreService store = services.store();
+    StoreService store = assembled.store();
     if (store == null) {
       return List.of(metrics);
     }
-    HealthProbe probe = new HealthProbe(served, store, services.admin());
+    HealthProbe probe = new HealthProbe(served, store, assembled.admin());
     List<Route> table = new ArrayList<>(List.of(metrics));
     table.add(
         Route.of("GET /health", READ, probe::health).takesAny().with(WITHOUT_USER, CROSS_ORIGIN));
@@ -249,7 +242,7 @@ final class RouteTable {
   }
 
   private Routes router(List<Route> table, AccessControl access) {
-    int commandBytesMax = services.commands.admission().commandBytesMax();
+    int commandBytesMax = assembled.commands().admission().commandBytesMax();
     return new Router(
         table,
         access,

@@ -111,9 +111,28 @@ public final class Admission {
 
   /// Admits a request that nothing checks again with the current users: a read of this node's own
   /// state, or a request that this node sends to a peer with its own identity.
-  public static void requireKnownUsers(Node node, Caller caller) {
-    if (!node.knowsUsers() && !caller.permissions().equals(Permissions.NODE)) {
+  public void requireKnownUsers(Caller caller) {
+    if (!node.lifecycle().knowsUsers() && !caller.permissions().equals(Permissions.NODE)) {
       throw RequestException.notCaughtUp();
+    }
+  }
+
+  /// Admits a read of the log. A client without an identity has to wait until this node has caught
+  /// up, because Auth may have been enabled while the node was down.
+  public void admitLogRead(Caller caller) {
+    requireKnownUsers(caller);
+    if (store != null && caller.permissions().needAuthOff() && !node.lifecycle().hasCaughtUp()) {
+      throw RequestException.notCaughtUp();
+    }
+  }
+
+  /// Admits a look at the first keys, as the web UI shows them beside the logs. In a cluster
+  /// without users, it also shows a node that has had no leader since its start.
+  public void admitKeyPreview(Caller caller) {
+    if (node.access().users().isUsed()) {
+      admitLogRead(caller);
+    } else {
+      requireKnownUsers(caller);
     }
   }
 

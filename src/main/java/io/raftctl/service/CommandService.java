@@ -222,7 +222,7 @@ public final class CommandService {
     }
     admission.admit(caller, command);
     if (consistency == Consistency.STALE) {
-      Admission.requireKnownUsers(node, caller);
+      admission.requireKnownUsers(caller);
     }
     long changedAt = node.access().changedAt();
     Consumer<Answer> observed = caller.log().observe(command, done);
@@ -297,7 +297,7 @@ public final class CommandService {
   ///
   /// @param mayBeStale whether the entries that this node has applied are enough
   public CompletableFuture<AppliedState> state(Caller caller, boolean mayBeStale) {
-    if (mayBeStale && !node.hasCaughtUpOnce()) {
+    if (mayBeStale && !node.lifecycle().hasCaughtUp()) {
       throw new RequestException(
           ErrorCode.UNAVAILABLE,
           "this node has had no leader since its start, so it has not applied its log",

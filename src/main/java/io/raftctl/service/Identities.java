@@ -2,6 +2,7 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
+import io.raftctl.node.Lifecycle;
 import io.raftctl.node.Node;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
@@ -106,7 +107,7 @@ public final class Identities {
 
   /// Whether this node may have a token or a password that was revoked long ago.
   private boolean isReplayingUsers() {
-    return node.identity() != null && !node.knowsUsers();
+    return node.lifecycle().reached() == Lifecycle.State.INITIALIZING;
   }
 
   private static Permissions permissions(AccessToken token) {

@@ -58,7 +58,7 @@ public final class RequestException extends RuntimeException {
     return new RequestException(ErrorCode.INVALID, message, Problem.HINT_OF_INVALID);
   }
 
-  /// Refuses a change of the members with an id that can never be used again.
+  /// Refuses a change of the members with the id of a removed node.
   public static RequestException excluded(String message, String hint) {
     return new RequestException(new Problem(ErrorCode.DENIED, message, hint), RefusalKind.EXCLUDED);
   }

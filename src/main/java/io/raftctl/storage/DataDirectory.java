@@ -1,6 +1,8 @@
 package io.raftctl.storage;
 
+import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
+import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.LogStart;
 import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
@@ -42,7 +44,7 @@ public final class DataDirectory {
   /// The folder in the `--data-dir` of `raftctl etcd` that is the data directory, as in etcd.
   public static final String MEMBER = "member";
 
-  /// The file that marks a directory as an old copy.
+  /// The file that marks a directory as one that its node must not use again.
   public static final String OUTDATED = "outdated";
 
   /// The beginning of the names of the folders that keep the files of a rolled-back node.
@@ -163,6 +165,47 @@ public final class DataDirectory {
           disk + " is a node's data directory already", "choose an empty one");
     }
     requireUnused(disk, names);
+  }
+
+  /// Whether no cluster has admitted the directory: it has an identity, but no term, vote or entry.
+  /// Its node has promised nothing, so it may still become the directory of another node.
+  ///
+  /// @param notes the names of further files that a first start writes
+  public static boolean isUnbound(Disk disk, List<String> notes) throws IOException {
+    List<String> names = disk.list();
+    Predicate<String> isOfFirstStart =
+        name ->
+            name.equals(IDENTITY) || PARTS.contains(name) || isSeed(name) || notes.contains(name);
+    if (!names.containsAll(List.of(IDENTITY, HardStateFile.NAME))
+        || !names.stream().allMatch(isOfFirstStart)
+        || names.stream().anyMatch(name -> name.startsWith("snapshot"))) {
+      return false;
+    }
+    try {
+      Identity identity = identity(disk);
+      HardStateFile file = HardStateFile.open(disk, identity.owner());
+      file.close();
+      if (!identity.origin().equals(Origin.NONE) || !file.state().equals(HardState.INITIAL)) {
+        return false;
+      }
+      try (Inspection log = Inspection.open(disk, identity)) {
+        return log.terms().last().index() == 0;
+      }
+    } catch (StorageException corrupt) {
+      return false;
+    }
+  }
+
+  /// Turns a directory that [is unbound][#isUnbound] into that of an interrupted first start.
+  public static void release(Disk disk, List<String> notes) throws IOException {
+    for (String name : disk.list()) {
+      if (notes.contains(name)) {
+        disk.remove(name);
+      }
+    }
+    disk.syncDirectory();
+    disk.rename(IDENTITY, TEMPORARY);
+    disk.syncDirectory();
   }
 
   /// Writes the initial data of a node.

@@ -3,6 +3,8 @@ package io.raftctl.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One directory of a file system. The simulator has an implementation that loses writes, tears
 /// them and fails.
@@ -35,6 +37,17 @@ public interface Disk {
 
   /// The space that files can still take; [Long#MAX_VALUE] if it is unknown.
   long freeBytes();
+
+  /// One of these files that another program has deleted or replaced since this process opened it;
+  /// null if there is none. Writes to such a file still succeed, but no later start finds them.
+  @Nullable String findUnlinked(Predicate<String> names) throws IOException;
+
+  /// Empties the directory, and keeps its files where no node uses them. After a crash, the call
+  /// can be repeated.
+  ///
+  /// @param mark the file that stays until all others are gone
+  /// @return the place of the files, for a message
+  String setAside(String mark) throws IOException;
 
   /// An open file. Positions and sizes are in bytes.
   interface File extends AutoCloseable {

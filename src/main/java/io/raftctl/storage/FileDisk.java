@@ -18,10 +18,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,7 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private final Path directory;
   private final boolean writable;
+  private final OpenedFiles opened;
 
   /// Null if the directory was opened for reading and without a lock.
   private @Nullable FileChannel lock;
@@ -58,6 +61,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   private FileDisk(Path directory, boolean writable, @Nullable FileChannel lock) {
     this.directory = directory;
     this.writable = writable;
+    this.opened = new OpenedFiles(this::keyOf);
     this.lock = lock;
   }
 
@@ -197,7 +201,10 @@ public final class FileDisk implements Disk, AutoCloseable {
   public void rename(String from, String to) throws IOException {
     requireWritable();
     try {
+      opened.forget(from);
+      opened.forget(to);
       LocalFiles.rename(path(from), path(to));
+      opened.opened(to);
     } catch (IOException e) {
       throw named(path(from), e, NAME_BYTES);
     }
@@ -207,6 +214,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   public void remove(String name) throws IOException {
     requireWritable();
     try {
+      opened.forget(name);
       LocalFiles.delete(path(name));
     } catch (IOException e) {
       throw named(path(name), e);
@@ -224,6 +232,37 @@ public final class FileDisk implements Disk, AutoCloseable {
     // Unlike Files.getFileStore, this does not read the table of mounts.
     long free = directory.toFile().getUsableSpace();
     return free == 0 && directory.toFile().getTotalSpace() == 0 ? Long.MAX_VALUE : free;
+  }
+
+  @Override
+  public @Nullable String findUnlinked(Predicate<String> names) throws IOException {
+    return opened.findUnlinked(names);
+  }
+
+  /// Moves the files into a folder inside the directory, because that may be a mount point.
+  @Override
+  public String setAside(String mark) throws IOException {
+    requireWritable();
+    int number = 1;
+    while (Files.exists(path(DataDirectory.SET_ASIDE + number).resolve(mark))) {
+      number++;
+    }
+    Path folder = path(DataDirectory.SET_ASIDE + number);
+    if (!Files.isDirectory(folder)) {
+      LocalFiles.createPrivateDirectory(folder);
+    }
+    moveInto(folder, list().stream().filter(name -> !name.equals(mark)).toList());
+    moveInto(folder, List.of(mark));
+    return folder.toString();
+  }
+
+  private void moveInto(Path folder, List<String> names) throws IOException {
+    for (String name : names) {
+      opened.forget(name);
+      LocalFiles.rename(path(name), folder.resolve(name));
+    }
+    sync(folder);
+    syncDirectory();
   }
 
   /// Unlocks the directory. Files opened from it must be closed before.
@@ -251,11 +290,12 @@ public final class FileDisk implements Disk, AutoCloseable {
   private File open(String name, StandardOpenOption how) throws IOException {
     Path path = path(name);
     try {
-      return new OpenFile(
-          path,
+      FileChannel channel =
           how == StandardOpenOption.CREATE_NEW
               ? LocalFiles.createPrivate(path)
-              : FileChannel.open(path, EnumSet.of(StandardOpenOption.READ, how)));
+              : FileChannel.open(path, EnumSet.of(StandardOpenOption.READ, how));
+      opened.opened(name);
+      return new OpenFile(path, channel);
     } catch (IOException e) {
       throw how == StandardOpenOption.CREATE_NEW ? named(path, e, NAME_BYTES) : named(path, e);
     }
@@ -503,6 +543,17 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public void close() throws IOException {
       channel.close();
+    }
+  }
+
+  /// Null if there is no such file. Windows has no keys, so only a deletion shows there.
+  private @Nullable Object keyOf(String name) throws IOException {
+    try {
+      Object key =
+          Files.readAttributes(directory.resolve(name), BasicFileAttributes.class).fileKey();
+      return key == null ? name : key;
+    } catch (NoSuchFileException e) {
+      return null;
     }
   }
 }

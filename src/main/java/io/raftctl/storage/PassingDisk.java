@@ -3,6 +3,8 @@ package io.raftctl.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A disk that passes all calls to another one. Subclasses add faults.
 public abstract class PassingDisk implements Disk {
@@ -40,6 +42,16 @@ public abstract class PassingDisk implements Disk {
   @Override
   public long freeBytes() {
     return real.freeBytes();
+  }
+
+  @Override
+  public @Nullable String findUnlinked(Predicate<String> names) throws IOException {
+    return real.findUnlinked(names);
+  }
+
+  @Override
+  public String setAside(String mark) throws IOException {
+    return real.setAside(mark);
   }
 
   @Override

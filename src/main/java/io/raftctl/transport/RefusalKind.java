@@ -12,7 +12,7 @@ public enum RefusalKind {
 
   /// The leader has never had the refused node as a member.
   UNKNOWN_NODE,
-  /// The refused node was removed, so its id is refused permanently.
+  /// The refused node was removed, and no operator has added it again.
   EXCLUDED,
 
   /// The refused node has a member's id and a new data directory, and may not rejoin.

@@ -18,6 +18,14 @@ record Check(String name, List<String> tests, long seeds) {
   /// The name of the check by the simulator.
   static final String SIMULATOR = "simulator";
 
+  /// The name of the checks by stories in the simulator, which no seed draws.
+  private static final String SCRIPTED = "scripted simulation";
+
+  /// The bugs from this number up to the next constant concern the start and the end of a node.
+  private static final int LIFECYCLE_FIRST = 90;
+
+  private static final int LIFECYCLE_LAST = 97;
+
   private static final String RAFT = "io/raftctl/raft";
   private static final String STORAGE = "io/raftctl/storage";
   private static final String ADMIN = "io/raftctl/service/admin";
@@ -35,9 +43,12 @@ record Check(String name, List<String> tests, long seeds) {
     }
     if (mutant.isIn(ADMIN)) {
       // It simulates hours, which is longer than any seed runs.
-      all.add(
+      all.add(new Check(SCRIPTED, List.of("io.raftctl.lab.simulation.TokenExpiryTest"), 0));
+    }
+    if (mutant.bug() >= LIFECYCLE_FIRST && mutant.bug() <= LIFECYCLE_LAST) {
+      all.addFirst(
           new Check(
-              "scripted simulation", List.of("io.raftctl.lab.simulation.TokenExpiryTest"), 0));
+              SCRIPTED, List.of("io.raftctl.lab.simulation.world.LifecycleSimulationTest"), 0));
     }
     SortedSet<String> layers = new TreeSet<>();
     mutant.edits().forEach(edit -> layers.add(layer(edit.file())));

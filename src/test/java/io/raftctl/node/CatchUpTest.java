@@ -8,6 +8,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.statemachine.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class CatchUpTest {
@@ -17,7 +18,8 @@ class CatchUpTest {
 
   private final PendingRequests pending = new PendingRequests();
   private final List<Input> reads = new ArrayList<>();
-  private final CatchUp catchUp = new CatchUp(pending, reads::add);
+  private final AtomicInteger timesOver = new AtomicInteger();
+  private final CatchUp catchUp = new CatchUp(pending, reads::add, timesOver::incrementAndGet);
 
   /// Answers a read of the node.
   private void answer(int number, Answer answer) {
@@ -45,13 +47,13 @@ class CatchUpTest {
     catchUp.turned(1, null);
     answer(0, DONE);
     assertThat(catchUp.isOver()).isFalse();
-    assertThat(catchUp.wasOver()).isFalse();
+    assertThat(timesOver).hasValue(0);
     catchUp.turned(2, TWO);
     answer(1, DONE);
     assertThat(catchUp.isOver()).isTrue();
     catchUp.turned(3, TWO);
     assertThat(catchUp.isOver()).isFalse();
-    assertThat(catchUp.wasOver()).isTrue();
+    assertThat(timesOver).hasValue(1);
   }
 
   @Test

@@ -21,10 +21,15 @@ import io.raftctl.raft.Message.TermReply;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.role.NodeRole;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -223,6 +228,52 @@ class RaftRejoinTest {
     node.receive(append(2, 1, 3, at(3, 3), "3:{1,2+~-3}", 4));
     node.tick(Shorthand.HEARTBEAT_TICKS);
     assertThat(node.raft().awaitedTerms()).isNull();
+  }
+
+  /// Node 3 was added again by an entry that this node lacks, and may have its vote.
+  @Test
+  void reportThatRecordsARemovedNodeDoesNotEndTheWait() {
+    CoreNode late = forgetful(1, 4, "1 1:{1,2,4+~-3}");
+    late.receive(heartbeat(2, 1, 1, 1, 2));
+    late.tick(Shorthand.HEARTBEAT_TICKS);
+    long number =
+        late.takeSent().stream()
+            .filter(RequestTerm.class::isInstance)
+            .map(RequestTerm.class::cast)
+            .findFirst()
+            .orElseThrow()
+            .number();
+    var records = new TreeMap<>(Map.of(id(3), 7L));
+    var knowsReturn = new NodeIdentity(id(2), 5, ClusterIdentity.NONE, records, 0, false, false);
+
+    late.receive(reply(4, 1, number, "1,2,4"));
+    late.step(
+        new Input.Received(
+            reply(2, 1, number, "1,2,3,4"),
+            NodeIncarnation.UNKNOWN,
+            FormatVersion.FIRST,
+            knowsReturn));
+
+    assertThat(late.raft().awaitedTerms()).isEqualTo(nodes("2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void removedCandidateGetsAVoteOnlyIfItWasAddedAgain(long returns) {
+    CoreNode late = CoreNode.of(1, 4, "1 1:{1,2,4+~-3}");
+    late.receive(heartbeat(2, 1, 1, 1, 2));
+    late.tick(2 * ELECTION_TICKS);
+    var candidate =
+        new NodeIdentity(id(3), 7, ClusterIdentity.NONE, new TreeMap<>(), returns, false, false);
+
+    late.step(
+        new Input.Received(
+            requestVote(3, 1, 5, at(9, 4)),
+            NodeIncarnation.UNKNOWN,
+            FormatVersion.FIRST,
+            candidate));
+
+    assertThat(id(3).equals(late.raft().vote())).isEqualTo(returns > 0);
   }
 
   /// Node 4 may have this node's vote, and is a member only by an entry that the leader replaces.

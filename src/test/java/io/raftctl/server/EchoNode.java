@@ -3,6 +3,7 @@ package io.raftctl.server;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
 import io.raftctl.node.CommandEnvelope;
+import io.raftctl.node.Lifecycle;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
@@ -67,7 +68,7 @@ public final class EchoNode extends Node implements AutoCloseable {
   public volatile boolean diskFull;
   public volatile AccessTable access = AccessTable.EMPTY;
   public volatile boolean caughtUp = true;
-  public volatile boolean caughtUpOnce = true;
+  public volatile Lifecycle.State state = Lifecycle.State.SERVING;
 
   public volatile boolean memoryFull;
 
@@ -291,8 +292,10 @@ public final class EchoNode extends Node implements AutoCloseable {
   }
 
   @Override
-  public boolean hasCaughtUpOnce() {
-    return caughtUpOnce;
+  public Lifecycle lifecycle() {
+    Lifecycle real = super.lifecycle();
+    return new Lifecycle(
+        halted != null ? Lifecycle.State.HALTED : real.isEnding() ? real.state() : state, state);
   }
 
   @Override
@@ -314,10 +317,5 @@ public final class EchoNode extends Node implements AutoCloseable {
   @Override
   public ClusterIdentity cluster() {
     return identity == null ? ClusterIdentity.NONE : identity.cluster();
-  }
-
-  @Override
-  public boolean knowsUsers() {
-    return true;
   }
 }

@@ -57,7 +57,7 @@ class EmptyNodeAccessTest {
     for (NodeId id : members.keySet()) {
       nodes.add(start(id, members.get(id), "data" + id));
     }
-    Await.until("all nodes serve", () -> nodes.stream().allMatch(node -> node.led().isDone()));
+    Await.until("all nodes serve", () -> nodes.stream().allMatch(node -> node.ready().isDone()));
     asRoot("/v3/auth/user/add", "{'name':'root','password':'pw'}");
     asRoot("/v3/auth/user/grant", "{'user':'root','role':'root'}");
     asRoot("/v3/auth/user/add", "{'name':'app','password':'pw'}");

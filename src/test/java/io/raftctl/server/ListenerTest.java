@@ -102,7 +102,7 @@ class ListenerTest {
     List<Listener> monitoring =
         List.of(new Listener(metrics, null, false), new Listener(metrics, null, false));
     try (NodeServer server = start(settings(List.of(http, https, http), monitoring))) {
-      server.led().join();
+      server.ready().join();
       assertThat(status(metrics, "/health")).isEqualTo(200);
       assertThat(status(address, "/version")).isEqualTo(200);
       TlsIdentity anonymous =
@@ -115,7 +115,7 @@ class ListenerTest {
   void portForMonitoringHasNoOtherRoutes() throws Exception {
     Listener port = new Listener(new Address("127.0.0.1", FreePorts.choose()), null, false);
     try (NodeServer server = start(settings(List.of(), List.of(port)))) {
-      server.led().join();
+      server.ready().join();
       assertThat(status(port.address(), "/health")).isEqualTo(200);
       assertThat(status(port.address(), "/metrics")).isEqualTo(200);
       assertThat(status(port.address(), "/v1/status")).isEqualTo(404);
@@ -155,7 +155,7 @@ class ListenerTest {
     Listener open = new Listener(new Address("127.0.0.1", FreePorts.choose()), identity, false);
     Listener closed = new Listener(new Address("127.0.0.1", FreePorts.choose()), identity, true);
     try (NodeServer server = start(settings(List.of(open, closed), List.of()))) {
-      server.led().join();
+      server.ready().join();
       TlsIdentity anonymous =
           TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {});
       assertThat(status(open.address(), anonymous, "/v1/status")).isEqualTo(200);

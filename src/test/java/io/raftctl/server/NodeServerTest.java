@@ -139,7 +139,7 @@ class NodeServerTest {
   @Test
   void nodeThatJoinsWithoutAHostLearnsWhichOptionsHelp() throws Exception {
     try (NodeServer leader = TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {})) {
-      Await.until("the node leads", () -> leader.led().isDone());
+      Await.until("the node leads", () -> leader.ready().isDone());
       NodeSettings everywhere = joining(new Address("0.0.0.0", 0), leader.address());
       try (NodeServer server = TestNodes.start(everywhere, _ -> {})) {
         assertThat(server.expulsion().thenApply(it -> it.problem().line()))
@@ -235,7 +235,9 @@ class NodeServerTest {
   @Test
   void directoryOfAnotherNodeStaysUntouched() throws Exception {
     NodeSettings first = settings(anyPort(), anyPort(), null);
-    TestNodes.start(first, _ -> {}).close();
+    try (NodeServer server = TestNodes.start(first, _ -> {})) {
+      server.ready().get();
+    }
     Path lock = Files.writeString(first.data().resolve("LOCK"), "4711\n");
     NodeSettings second = with(first, "another", first.heartbeat(), Map.of());
     String refusal = "belongs to node 1 of cluster 'test', not to node 1 of cluster 'another'";

@@ -3,10 +3,17 @@ package io.raftctl.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.Address;
 import io.raftctl.cli.Shell;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Lifecycle;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.FreePorts;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -110,9 +117,45 @@ class OperatorPortTest {
     server = TestServer.single();
     server.node.caughtUp = false;
     assertThat(server.operator("/readyz").statusCode()).isEqualTo(200);
-    server.node.caughtUpOnce = false;
+    server.node.state = Lifecycle.State.CATCHING_UP;
     assertThat(server.operator("/readyz").statusCode()).isEqualTo(503);
     assertThat(server.operator("/readyz").body()).contains("this node is catching up");
+  }
+
+  @Test
+  void onlyAServingNodeIsReadyAndTheManualHasEachState() throws Exception {
+    server = TestServer.single();
+    String manual =
+        Files.readString(
+            Path.of(System.getProperty("raftctl.basedir", ""), "docs/operate/lifecycle.md"));
+
+    for (Lifecycle.State state : Lifecycle.State.values()) {
+      server.node.state = state;
+      server.node.halted = state == Lifecycle.State.HALTED ? "broken" : null;
+
+      assertThat(server.operator("/readyz").statusCode())
+          .as(state.word())
+          .isEqualTo(state == Lifecycle.State.SERVING ? 200 : 503);
+      assertThat(server.operator("/status").body()).contains("\"state\":\"" + state.word() + "\"");
+      assertThat(manual).contains("\n| `" + state.word() + "` |");
+    }
+  }
+
+  @Test
+  void readinessEndsBeforeTheLeaderHasHandedOver() throws Exception {
+    server =
+        new TestServer(
+            TestServer.settings("1", Map.of("2", new Address("127.0.0.1", FreePorts.choose()))));
+    server.node.hold();
+    CompletableFuture<Void> stopped =
+        CompletableFuture.runAsync(server.server::close, Thread::startVirtualThread);
+
+    Await.until("the node hands over", () -> server.node.held() == 1);
+
+    assertThat(server.operator("/readyz").body()).isEqualTo("this node is stopping\n");
+    assertThat(server.operator("/livez").statusCode()).isEqualTo(200);
+    server.node.release(new Answer.Unavailable("no target"));
+    stopped.join();
   }
 
   @Test

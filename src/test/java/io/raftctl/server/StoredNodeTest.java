@@ -35,7 +35,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -227,11 +226,11 @@ class StoredNodeTest {
     assertThatThrownBy(() -> access.check(client, ClientRole.READ))
         .isInstanceOfSatisfying(
             RequestException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
-    assertThat(restarted.hasCaughtUpOnce()).isFalse();
+    assertThat(restarted.lifecycle().hasCaughtUp()).isFalse();
 
     released.set(true);
     Await.until("the log is applied", restarted::hasCaughtUp);
-    Await.until("the node remembers that", restarted::hasCaughtUpOnce);
+    Await.until("the node remembers that", () -> restarted.lifecycle().hasCaughtUp());
     assertThat(access.check(client, ClientRole.READ).holder()).isEqualTo("token " + known.id());
     assertThatThrownBy(() -> access.check(new Credentials(null, "other", true), ClientRole.READ))
         .hasMessage("the token is unknown or revoked");
@@ -256,12 +255,5 @@ class StoredNodeTest {
                 it.role().text().equals(role)
                     && it.members().contains(TWO) == inTheLog
                     && it.committedMembers().contains(TWO) == committed);
-  }
-
-  @Test
-  void restoredRevisionIsHighAndExactInJsonWithEveryClock() {
-    for (Instant now : List.of(Instant.MIN, Instant.EPOCH, Instant.MAX)) {
-      assertThat(StoredNode.revisionAt(now)).isBetween(1L << 50, (1L << 53) - (1L << 49));
-    }
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The members of a cluster, according to its leader's log.
 ///
-/// @param removed ids of former members, which cannot be used again
+/// @param removed ids of former members
 public record Members(String cluster, List<Member> members, List<String> removed) {
   /// The part that a member takes in the cluster.
   public enum Kind {

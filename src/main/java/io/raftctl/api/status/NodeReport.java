@@ -45,6 +45,7 @@ public record NodeReport(
 
   /// The parts of the status that do not decide who leads. A text is empty if it does not apply.
   ///
+  /// @param state the state in the node's lifecycle; releases before 0.7.0 report none
   /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
   /// @param program the state of the program that is the state machine
   /// @param damage the entries that the node's disk has lost
@@ -61,6 +62,7 @@ public record NodeReport(
   public record Details(
       String cluster,
       String address,
+      String state,
       long firstIndex,
       long snapshotIndex,
       String program,
@@ -91,6 +93,7 @@ public record NodeReport(
       return new Details(
           json.getString("cluster", ""),
           json.getString("address", ""),
+          json.getString("state", ""),
           json.getLong("firstIndex", 1),
           json.getLong("snapshotIndex"),
           json.getString("program", ""),
@@ -138,6 +141,7 @@ public record NodeReport(
     json.put("id", id);
     json.put("address", details.address);
     json.put("role", role.text());
+    putIf(!details.state.isEmpty(), "state", details.state, json);
     json.put("term", term);
     json.put("commitIndex", commitIndex);
     json.put("appliedIndex", appliedIndex);
@@ -192,6 +196,10 @@ public record NodeReport(
   /// state is always among them.
   public List<String> conditions() {
     List<String> lines = new ArrayList<>();
+    // The role and the indexes already show the other states.
+    if (List.of("loading", "stopping", "halted").contains(details.state)) {
+      lines.add("node " + id + " is " + details.state);
+    }
     if (!details.damage.isEmpty()) {
       lines.add("disk of " + id + ": " + details.damage);
     }

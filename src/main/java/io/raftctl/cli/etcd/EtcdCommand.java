@@ -82,9 +82,11 @@ public final class EtcdCommand extends Subcommand {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
     }
     return ForegroundNode.run(
-        () -> start(settings, name, log, report),
+        settings,
+        current -> start(current, name, log, report),
         log,
-        "to use it again, run 'etcdctl member add', and start it with a new data directory");
+        "to use it again, run 'etcdctl member add', and start it with an empty data directory and"
+            + " --initial-cluster-state existing");
   }
 
   private static ForegroundNode start(
@@ -106,8 +108,8 @@ public final class EtcdCommand extends Subcommand {
     NodeServer server = node.server();
     String urls = String.join(", ", server.attributes().clientUrls());
     Runnable announce = () -> announceReady(server, urls, console, log);
-    var _ = server.led().thenRunAsync(announce, Thread::startVirtualThread);
-    var _ = server.expulsion().thenAccept(reason -> logRemoval(reason, log));
+    var _ = server.ready().thenRunAsync(announce, Thread::startVirtualThread);
+    var _ = server.expulsion().thenAccept(reason -> logRemoval(reason, node, log));
     var _ = server.mismatched().thenRun(() -> logMismatch(name, console));
     return node;
   }
@@ -118,8 +120,9 @@ public final class EtcdCommand extends Subcommand {
   }
 
   /// Start scripts delete the data directory after this line, so other refusals do not get it.
-  private static void logRemoval(Expulsion reason, NodeLog log) {
-    if (reason.kind() == RefusalKind.EXCLUDED || reason.kind() == RefusalKind.LOST_DISK) {
+  private static void logRemoval(Expulsion reason, ForegroundNode node, NodeLog log) {
+    boolean isLost = reason.kind() == RefusalKind.LOST_DISK && node.nextSettings() == null;
+    if (reason.kind() == RefusalKind.EXCLUDED || isLost) {
       log.error("the member has been permanently removed from the cluster");
     }
   }
@@ -136,9 +139,6 @@ public final class EtcdCommand extends Subcommand {
   }
 
   private static void announceReady(NodeServer server, String urls, Console console, NodeLog log) {
-    if (server.expulsion().isDone()) {
-      return; // Another node has refused it.
-    }
     if (server.hasPeers()) {
       log.accept("established TCP streaming connection with remote peer");
     }

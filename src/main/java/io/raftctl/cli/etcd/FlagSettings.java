@@ -15,6 +15,7 @@ import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
+import io.raftctl.service.lifecycle.InitialMembers;
 import io.raftctl.service.store.Retention;
 import io.raftctl.store.request.RequestRules;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ final class FlagSettings {
         files.ofMembers(listen, Stream.concat(advertised.stream(), ports.stream()).toList());
     ClientCredentials credentials = ClientCredentials.of(tls == null ? null : tls.outgoing());
     MemberDirectory folders = new MemberDirectory(new RestoredDirectory(data, logs));
-    InitialMembers member = InitialMembers.of(flags, advertised, credentials, folders, log);
+    InitialMembers member = new MemberStart(flags, advertised, credentials, folders, log).members();
     Path folder = folders.data();
     if (!folder.equals(data) && MemberDirectory.isBegun(data)) {
       log.warn("uses the data in %s, and not the other data in %s".formatted(folder, data));

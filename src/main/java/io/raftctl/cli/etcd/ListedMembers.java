@@ -93,14 +93,14 @@ record ListedMembers(String name, SortedMap<String, List<EtcdUrl>> byName) {
   }
 
   NodeId id() {
-    return new NodeId(InitialMembers.legalName(name));
+    return new NodeId(MemberStart.legalName(name));
   }
 
   SortedMap<NodeId, Address> peers() {
     SortedMap<NodeId, Address> peers = new TreeMap<>();
     byName.forEach(
         (member, urls) ->
-            peers.put(new NodeId(InitialMembers.legalName(member)), urls.getFirst().address()));
+            peers.put(new NodeId(MemberStart.legalName(member)), urls.getFirst().address()));
     return peers;
   }
 

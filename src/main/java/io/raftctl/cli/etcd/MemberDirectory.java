@@ -7,6 +7,7 @@ import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.etcd.file.RestoredDirectory;
+import io.raftctl.service.lifecycle.NodeDirectory;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.RestoreOptions;
@@ -96,7 +97,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
     return ofEtcd.exists() && !isFinished(data());
   }
 
-  /// The node whose data are here; null if there are none yet.
+  /// The node whose data are here; null if no cluster has admitted the directory yet.
   DataDirectory.@Nullable Identity owner() throws IOException {
     Path forced = sibling(data(), FORCED);
     if (!Files.exists(data()) && isFinished(forced)) {
@@ -106,25 +107,20 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
       return null;
     }
     try (FileDisk disk = FileDisk.openForReading(data())) {
-      DataDirectory.requireFinished(disk);
-      return isFinished(data()) ? DataDirectory.identity(disk) : null;
+      return NodeDirectory.owner(disk);
     }
   }
 
   /// Copies the keys and users of etcd. The name of the cluster depends on them, so that members
   /// which were restored from different snapshots refuse each other.
-  ///
-  /// @return the name of the cluster
-  String copy(String token, NodeId id) throws IOException {
-    String cluster;
+  void copy(String token, NodeId id) throws IOException {
     try (EtcdSnapshot.Content content = ofEtcd.content()) {
-      cluster = InitialMembers.legalName(token + "-" + RestoredDirectory.fingerprint(content));
+      String cluster = MemberStart.legalName(token + "-" + RestoredDirectory.fingerprint(content));
       var _ = new NewNode(data(), cluster, id, RestoreOptions.NONE).createFrom(content);
     }
     if (!Files.exists(root().resolve(COPY), LinkOption.NOFOLLOW_LINKS)) {
       Files.createSymbolicLink(root().resolve(COPY), root().relativize(data()));
     }
-    return cluster;
   }
 
   /// Refuses a snapshot that was restored beside the copy of another one. The times of the files

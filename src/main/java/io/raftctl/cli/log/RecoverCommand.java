@@ -11,6 +11,7 @@ import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.node.snapshot.SalvagedState;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.lifecycle.NodeDirectory;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.offline.Survivor;
@@ -109,7 +110,9 @@ public final class RecoverCommand extends Subcommand {
           plan.createFrom(survivor, notes.access(), salvaged);
         } else if (chosen && Files.exists(newDirectory)) {
           try (FileDisk used = FileDisk.openForReading(newDirectory)) {
-            DataDirectory.requireNone(used);
+            if (!NodeDirectory.isUnbound(used)) {
+              DataDirectory.requireNone(used);
+            }
           }
         }
         if (report.json()) {

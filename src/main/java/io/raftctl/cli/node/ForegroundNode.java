@@ -8,7 +8,6 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.api.Problem;
-import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.page.LoginPage;
@@ -16,18 +15,17 @@ import io.raftctl.node.space.HeapSizing;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
-import io.raftctl.server.OutdatedDirectory;
 import io.raftctl.server.routes.Pages;
 import io.raftctl.service.Limits;
+import io.raftctl.service.lifecycle.OutdatedDirectory;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.system.process.ProcessExit;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.RefusalKind;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -88,35 +86,43 @@ public final class ForegroundNode {
         .and("data", settings.data().toAbsolutePath().normalize().toString());
   }
 
-  /// Runs a node until it stops itself, and reports the reason. A node that rejoins after a
-  /// rollback is started again.
+  /// Runs a node until it stops itself, and reports the reason. A node with `--rejoin` is started
+  /// again if that lets it return to its cluster.
   ///
   /// @param advice what to do if the node was removed or not added, and the cluster gives no hint
-  public static ExitCode run(Supplier<ForegroundNode> start, NodeLog log, String advice) {
+  public static ExitCode run(
+      NodeSettings settings,
+      Function<NodeSettings, ForegroundNode> start,
+      NodeLog log,
+      String advice) {
     HeapSizing.start();
+    ForegroundNode node = start.apply(settings);
     while (true) {
-      ForegroundNode node = start.get();
       node.awaitEnd();
-      if (!node.isOutdated() || !node.settings.rejoins()) {
+      NodeSettings next = node.nextSettings();
+      if (next == null) {
         return node.reportFailure(advice);
       }
       log.warn(node.server.expulsion().join().problem().message());
+      node = start.apply(next);
     }
   }
 
-  private boolean isOutdated() {
-    return server.expulsion().isDone() && server.expulsion().join().kind() == RefusalKind.OUTDATED;
+  /// The settings with which the node starts again after the cluster has refused it; otherwise
+  /// null.
+  public @Nullable NodeSettings nextSettings() {
+    if (!server.expulsion().isDone() || !settings.rejoins()) {
+      return null;
+    }
+    Expulsion reason = server.expulsion().join();
+    if (reason.former() != null) {
+      return settings.returningTo(reason.former());
+    }
+    return reason.kind() == RefusalKind.OUTDATED ? settings : null;
   }
 
   private void awaitEnd() {
     CompletableFuture.anyOf(server.halted(), server.expulsion()).join();
-    if (isOutdated()) {
-      try {
-        new OutdatedDirectory(settings.data()).mark();
-      } catch (IOException e) {
-        throw new ClusterException(FileErrors.problem(e));
-      }
-    }
     // The reply to the removal of this node may still be under way, so a removed node ends later.
     server.halted().copy().completeOnTimeout("", LAST_REPLIES_MILLIS, TimeUnit.MILLISECONDS).join();
     server.close();

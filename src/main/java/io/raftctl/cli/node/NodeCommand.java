@@ -54,9 +54,11 @@ public final class NodeCommand extends Subcommand {
     ExecSettings exec = options.exec(console.env());
     boolean insecure = options.insecure(console.env());
     return ForegroundNode.run(
-        () -> start(settings, exec, insecure, log, report),
+        settings,
+        current -> start(current, exec, insecure, log, report),
         log,
-        "start it with a new --id, another --data-dir and --join; or correct --cluster");
+        "add it with 'raftctl member add %s=HOST:PORT', and start it again; or correct --cluster"
+            .formatted(settings.id()));
   }
 
   private ForegroundNode start(

@@ -39,7 +39,7 @@ public final class MemberCommand extends Subcommand {
       ls                            show the members
       add ID=HOST:PORT...           add learners, which do not vote, or change addresses
       promote ID...                 let learners vote once they have caught up
-      remove ID...                  remove members for good; their ids are not used again
+      remove ID...                  remove members; only 'add' lets them return
       replace OLD ID=HOST:PORT      add a learner, then let it vote in the place of OLD
 
     Several nodes are changed in one step. A change is retried until --timeout is over.

@@ -13,6 +13,7 @@ import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.service.admin.ReservedIds;
+import io.raftctl.service.lifecycle.NodeDirectory;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
@@ -57,6 +58,7 @@ public record NewNode(Path directory, String cluster, NodeId id, RestoreOptions 
   /// @param name of the snapshot in messages
   public Snapshot createFrom(InputStream snapshot, String name) throws IOException {
     try (FileDisk disk = FileDisk.open(directory)) {
+      NodeDirectory.releaseIfUnbound(disk);
       return restoreOn(disk).from(snapshot, name);
     }
   }
@@ -66,6 +68,7 @@ public record NewNode(Path directory, String cluster, NodeId id, RestoreOptions 
         new SessionMachine.State(
             content.keys(), new SessionTable(SessionLimits.DEFAULT), content.access(LAST.index()));
     try (FileDisk disk = FileDisk.open(directory)) {
+      NodeDirectory.releaseIfUnbound(disk);
       return restoreOn(disk)
           .from(
               LAST,
@@ -79,6 +82,7 @@ public record NewNode(Path directory, String cluster, NodeId id, RestoreOptions 
   public void createFrom(Survivor survivor, AccessTable access, @Nullable SalvagedState salvaged)
       throws IOException {
     try (FileDisk disk = FileDisk.open(directory)) {
+      NodeDirectory.releaseIfUnbound(disk);
       if (salvaged == null) {
         survivor.recoverInto(restoreOn(disk), LogOptions.OFFLINE);
       } else {

@@ -194,11 +194,15 @@ final class FaultSchedule {
       }
       if (stays || (members.learners().contains(id) && random.nextInt(4) > 0)) {
         voters.add(id);
-      } else if (!members.votes(id) && !members.removed().contains(id) && node.canWork()) {
+      } else if (!members.votes(id) && node.canWork() && mayAdd(id, members)) {
         learners.add(id);
       }
     }
     perform(new Action.Change(leader.id(), voters, learners));
+  }
+
+  private boolean mayAdd(NodeId node, Configuration members) {
+    return !members.removed().contains(node) || (members.allowsReturn() && random.nextInt(4) == 0);
   }
 
   private void troubleDisk(SimulatedNode node) {

@@ -19,8 +19,8 @@ import java.util.function.ToLongFunction;
 /// @param voters the nodes that vote and count for commits
 /// @param outgoing the voters before a change that is in progress; otherwise empty
 /// @param learners the nodes that receive the log, but neither vote nor count
-/// @param removed the ids of removed members. They are never used again, so that votes of a removed
-///   node are not mistaken for votes of a new one
+/// @param removed the ids of removed members. Their nodes are refused until an operator adds them
+///   again
 /// @param joining the learners that become voters as soon as they have caught up
 /// @param addresses the members' addresses, in the format of the transport. For a member without an
 ///   address here, each node uses its settings
@@ -29,7 +29,8 @@ import java.util.function.ToLongFunction;
 ///   without one
 /// @param formats the version of the formats that the cluster may write ([FormatVersion])
 /// @param identity [ClusterIdentity#NONE] until the formats allow one; then it never changes
-/// @param rejoins how often each node has replaced its data directory, without those that never did
+/// @param rejoins how often each node has replaced its data directory or was added again, without
+///   those that never did
 public record Configuration(
     SortedSet<NodeId> voters,
     SortedSet<NodeId> outgoing,
@@ -202,6 +203,11 @@ public record Configuration(
         rejoins);
   }
 
+  /// Whether a removed node may become a member again.
+  public boolean allowsReturn() {
+    return formats >= FormatVersion.RELEASE_0_7;
+  }
+
   public long rejoinsOf(NodeId node) {
     return rejoins.getOrDefault(node, 0L);
   }
@@ -268,7 +274,7 @@ public record Configuration(
   }
 
   /// The configuration that ends a joint one: it has only the new voters. Nodes that are no longer
-  /// members are removed permanently.
+  /// members are removed.
   ///
   /// @throws IllegalStateException if this configuration is not joint
   public Configuration afterJoint() {

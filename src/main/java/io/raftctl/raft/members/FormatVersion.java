@@ -37,8 +37,12 @@ public final class FormatVersion {
   /// member can get a new incarnation, and counters that expire.
   public static final int RELEASE_0_6 = 7;
 
+  /// The formats that release 0.7.0 adds: configurations in which a removed node is a member again.
+  /// An older release would refuse that node.
+  public static final int RELEASE_0_7 = 8;
+
   /// The newest version that this release understands.
-  public static final int NEWEST = RELEASE_0_6;
+  public static final int NEWEST = RELEASE_0_7;
 
   private FormatVersion() {}
 }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A requested change of the members. It names all voters and learners that the cluster will have.
-/// All other members are removed, and their ids are never used again.
+/// All other members are removed. A removed node can return, but only as a learner.
 ///
 /// @param voters at least one
 /// @param learners the learners; none of them may be a voter
@@ -65,8 +65,11 @@ public record MembershipChange(
   }
 
   /// The refusal of a removed node. The removed node itself reports the same reason.
-  public static String refusalOfRemoved(NodeId node) {
-    return "node " + node + " was removed, and its id cannot be used again";
+  ///
+  /// Earlier releases recognize the longer text.
+  public static String refusalOfRemoved(NodeId node, Configuration members) {
+    String removal = "node " + node + " was removed";
+    return members.allowsReturn() ? removal : removal + ", and its id cannot be used again";
   }
 
   /// The configuration that begins this change. If the voters differ by one node at most, it is
@@ -82,8 +85,9 @@ public record MembershipChange(
       throw new IllegalArgumentException("a cluster needs at least one voter");
     }
     for (NodeId node : before.removed()) {
-      if (voters.contains(node) || learners.contains(node)) {
-        throw new IllegalArgumentException(refusalOfRemoved(node) + "; take a new one");
+      if (voters.contains(node) || (learners.contains(node) && !before.allowsReturn())) {
+        String remedy = before.allowsReturn() ? "; add it as a learner first" : "; take a new one";
+        throw new IllegalArgumentException(refusalOfRemoved(node, before) + remedy);
       }
     }
     for (NodeId node : learners) {
@@ -95,13 +99,19 @@ public record MembershipChange(
         throw new IllegalArgumentException(
             "node "
                 + node
-                + " is a voter and cannot become a learner; remove it, and add it under a new id");
+                + " is a voter and cannot become a learner; remove it, and add it again");
       }
     }
     if (!learners.containsAll(joining)) {
       throw new IllegalArgumentException("only learners can be promoted");
     }
     TreeSet<NodeId> removed = new TreeSet<>(before.removed());
+    TreeMap<NodeId, Long> rejoins = new TreeMap<>(before.rejoins());
+    for (NodeId node : learners) {
+      if (removed.remove(node)) {
+        rejoins.merge(node, 1L, Long::sum);
+      }
+    }
     before.learners().stream()
         .filter(node -> !voters.contains(node) && !learners.contains(node))
         .forEach(removed::add);
@@ -118,7 +128,7 @@ public record MembershipChange(
             Configuration.without(before.incarnations(), removed),
             before.formats(),
             before.identity(),
-            before.rejoins());
+            rejoins);
     return single(before, voters) ? joint.afterJoint() : joint;
   }
 }

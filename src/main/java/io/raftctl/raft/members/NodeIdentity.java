@@ -7,7 +7,7 @@ import java.util.SortedMap;
 /// its messages. Releases before 0.6.0 send none.
 ///
 /// @param records the incarnations of the members, by the node's latest configuration
-/// @param rejoins how often this node has rejoined, by that configuration
+/// @param rejoins how often this node has rejoined or was added again, by that configuration
 /// @param mayRejoin whether its operator lets this directory replace a lost one
 /// @param isRolledBack whether the directory has turned out to be an old copy
 public record NodeIdentity(
@@ -33,7 +33,12 @@ public record NodeIdentity(
   /// Whether `members` records another directory for this node, and is not simply too old to know
   /// that the node has rejoined.
   public boolean contradicts(Configuration members) {
-    return members.hasOtherIncarnation(id, incarnation) && rejoins <= members.rejoinsOf(id);
+    return members.hasOtherIncarnation(id, incarnation) && !hasReturnedAfter(members);
+  }
+
+  /// Whether the node has rejoined, or was added again, by an entry after `members`.
+  public boolean hasReturnedAfter(Configuration members) {
+    return rejoins > members.rejoinsOf(id);
   }
 
   /// Whether this directory was the member's, and `members` has replaced it by a newer one.

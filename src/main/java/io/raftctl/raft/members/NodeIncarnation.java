@@ -38,6 +38,10 @@ import java.util.random.RandomGenerator;
 ///   no candidate can win with a vote of the old directory. The promotion adds one voter in the
 ///   usual way, once that entry is committed and the node has caught up.
 ///
+/// **A removed member can be added again**, as a learner without a record. Older configurations
+/// still record its earlier directory, so they count no vote of a new one. If the earlier directory
+/// returns instead, it has kept all its promises.
+///
 /// **An old copy** of a directory has the recorded incarnation. Its node recognizes it by a
 /// heartbeat, which names a committed entry that this incarnation has accepted. No node ever loses
 /// such an entry, so a late heartbeat cannot accuse an intact directory.

@@ -4,7 +4,9 @@ import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
+import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.store.Retention;
+import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +87,19 @@ public record EtcdSettings(
 
   public String version() {
     return version(api.hasStrictAuth());
+  }
+
+  public AssembledServices.Settings ofServices() {
+    var upkeep = new StoreUpkeep.Limits(historyBytes, Runtime.getRuntime().maxMemory());
+    return new AssembledServices.Settings(
+        operationsMax,
+        requestBytesMax,
+        api.hasStrictAuth(),
+        loginLifetime,
+        api.passwordCost(),
+        retention,
+        progressInterval,
+        () -> upkeep);
   }
 
   /// Whether `raftctl etcd` has started the node.

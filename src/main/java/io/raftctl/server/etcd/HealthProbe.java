@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.node.Lifecycle;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.http.RouteRequest;
@@ -120,13 +121,18 @@ public final class HealthProbe {
   }
 
   private String read() {
-    return served.node().hasCaughtUpOnce()
-        ? store
-            .execute(Caller.NODE.withTimeout(PROBE_MAX), PROBE, Result.class)
-            .handle((_, failure) -> failure == null ? "" : LATE)
-            .completeOnTimeout(LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-            .join()
-        : "the node has not caught up since its start";
+    Lifecycle lifecycle = served.node().lifecycle();
+    if (!lifecycle.hasCaughtUp()) {
+      return "the node has not caught up since its start";
+    }
+    if (lifecycle.state() != Lifecycle.State.SERVING) {
+      return "the node " + lifecycle.state().activity();
+    }
+    return store
+        .execute(Caller.NODE.withTimeout(PROBE_MAX), PROBE, Result.class)
+        .handle((_, failure) -> failure == null ? "" : LATE)
+        .completeOnTimeout(LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private static List<String> excluded(RouteRequest request) {

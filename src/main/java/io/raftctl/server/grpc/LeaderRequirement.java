@@ -45,7 +45,7 @@ public final class LeaderRequirement {
     // The only member has nobody to whom its clients could turn.
     boolean isCutOff =
         node.blockedFor().compareTo(BLOCKED_MAX) > 0 && now.members().members().size() > 1;
-    return node.hasCaughtUpOnce() && (now.leader() == null || isCutOff);
+    return node.lifecycle().hasCaughtUp() && (now.leader() == null || isCutOff);
   }
 
   public void add(ReplyStream<?> stream) {

@@ -37,6 +37,7 @@ final class WireStatus {
         .setId(report.id())
         .setAddress(details.address())
         .setRole(report.role().text())
+        .setState(details.state())
         .setTerm(report.term())
         .setLeader(Objects.toString(report.leader(), ""))
         .setCommitIndex(report.commitIndex())
@@ -91,6 +92,7 @@ final class WireStatus {
         new NodeReport.Details(
             reply.getCluster(),
             reply.getAddress(),
+            reply.getState(),
             reply.getFirstIndex(),
             reply.getSnapshotIndex(),
             reply.getProgram(),

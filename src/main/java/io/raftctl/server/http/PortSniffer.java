@@ -20,6 +20,8 @@ import io.raftctl.transport.grpc.bypass.SharedPort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +32,16 @@ import org.jspecify.annotations.Nullable;
 /// the method. Other connections are closed without an answer. So are connections that send nothing
 /// in time.
 public final class PortSniffer {
+  /// For a port that holds no connection back.
+  public static final CompletionStage<?> AT_ONCE = CompletableFuture.completedStage(null);
+
   private static final byte[] HTTP2_PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int TELLING_BYTES = 4;
+
+  /// A held connection is read only so far. That is enough to notice the end of a client that waits
+  /// for the handshake.
+  private static final int HELD_BYTES_MAX = 4 << 10;
 
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Routes routes;
@@ -41,18 +50,37 @@ public final class PortSniffer {
   private final GrpcMethods methods;
   private final Duration firstBytesMax;
 
+  /// The connections of HTTP/2 that wait for the port to take them. They leave when they are
+  /// closed.
+  private final ChannelGroup held = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+
+  private volatile boolean takesHttp2;
+
   /// @param firstBytesMax the time for which a new connection may stay silent
+  /// @param http2Begins until it completes, a connection of HTTP/2 gets no answer to its preface. A
+  ///   gRPC client then uses its other endpoints
   public PortSniffer(
       Routes routes,
       PortTls tls,
       Connections connections,
       GrpcMethods methods,
-      Duration firstBytesMax) {
+      Duration firstBytesMax,
+      CompletionStage<?> http2Begins) {
     this.routes = routes;
     this.tls = tls;
     this.connections = connections;
     this.methods = methods;
     this.firstBytesMax = firstBytesMax;
+    var _ = http2Begins.thenRun(this::releaseHeld);
+  }
+
+  private void releaseHeld() {
+    takesHttp2 = true;
+    held.forEach(channel -> channel.pipeline().fireUserEventTriggered(Event.RELEASED));
+  }
+
+  private enum Event {
+    RELEASED
   }
 
   /// Makes this object decide about each connection of the server.
@@ -131,7 +159,9 @@ public final class PortSniffer {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
-      if (!handshake.keep(event)) {
+      if (event == Event.RELEASED) {
+        becomeHttp2(ctx);
+      } else if (!handshake.keep(event)) {
         super.userEventTriggered(ctx, event);
       }
     }
@@ -140,7 +170,7 @@ public final class PortSniffer {
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
       switch (guess(in)) {
         case WAIT -> {}
-        case HTTP2 -> becomeHttp2(ctx);
+        case HTTP2 -> holdOrBecomeHttp2(ctx, in);
         case HTTP -> becomeHttp(ctx);
         case GARBAGE -> {
           in.skipBytes(in.readableBytes());
@@ -149,7 +179,19 @@ public final class PortSniffer {
       }
     }
 
+    private void holdOrBecomeHttp2(ChannelHandlerContext ctx, ByteBuf in) {
+      held.add(ctx.channel()); // First, so that a release on another thread cannot miss it.
+      if (takesHttp2) {
+        becomeHttp2(ctx);
+      } else if (in.readableBytes() > HELD_BYTES_MAX) {
+        ctx.channel().config().setAutoRead(false);
+      }
+      requireNonNull(deadline).cancel(false);
+    }
+
     private void becomeHttp2(ChannelHandlerContext ctx) {
+      held.remove(ctx.channel());
+      ctx.channel().config().setAutoRead(true);
       SSLSession session = PortTls.session(ctx.pipeline());
       Connection known = requireNonNull(connection);
       known.speak(
@@ -161,6 +203,14 @@ public final class PortSniffer {
               session,
               stream -> Http2Request.serve(stream, routes, known)));
       ctx.pipeline().remove(this); // This passes on the bytes that were kept.
+    }
+
+    /// The base class would read on, although the connection is paused.
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+      if (ctx.channel().config().isAutoRead()) {
+        super.channelReadComplete(ctx);
+      }
     }
 
     private void becomeHttp(ChannelHandlerContext ctx) {

@@ -64,7 +64,7 @@ public final class NodeMetrics {
       registerBudget(table);
       registerCertificates(table);
       registerProcess(table);
-      StoreService store = services.store();
+      StoreService store = services.assembled().store();
       if (store != null) {
         registerStore(table, store);
         if (settings.isOfEtcdCommand()) {

@@ -3,6 +3,7 @@ package io.raftctl.server.routes;
 import static io.raftctl.server.http.HttpProblems.line;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.node.Lifecycle;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
@@ -39,26 +40,30 @@ public final class ToolRoutes {
     return halted == null ? line(200, "ok") : line(503, "halted: " + halted);
   }
 
-  /// Whether the node knows a leader, and has applied all that was committed at its start. A
-  /// rolling restart may then stop the next node.
+  /// Whether a rolling restart may stop the next node.
   public RouteResponse ready() {
+    Lifecycle lifecycle = served.node().lifecycle();
     NodeStatus status = served.node().status();
-    if (served.node().halted() != null) {
+    if (lifecycle.state() == Lifecycle.State.HALTED) {
       return live();
     }
     String corruption = served.node().corruption();
     String damage = corruption.isEmpty() ? "" : "; " + corruption;
-    if (status.leader() == null) {
-      return line(503, "no leader is known" + damage);
+    if (lifecycle.isReady(status)) {
+      String disk = status.diskFull() ? "; the disk of this node is full" : "";
+      String memory =
+          status.memoryFull() ? "; the memory of this node is full or at its quota" : "";
+      return line(200, "ok, node " + status.leader() + " leads" + disk + memory + damage);
     }
-    if (!served.node().hasCaughtUpOnce()) {
-      return line(
-          503,
-          "node %s leads, and this node is catching up: it has applied %d entries"
-              .formatted(status.leader(), status.appliedIndex()));
+    String activity = "this node " + lifecycle.state().activity();
+    if (lifecycle.isEnding()) {
+      return line(503, activity);
     }
-    String disk = status.diskFull() ? "; the disk of this node is full" : "";
-    String memory = status.memoryFull() ? "; the memory of this node is full or at its quota" : "";
-    return line(200, "ok, node " + status.leader() + " leads" + disk + memory + damage);
+    return status.leader() == null
+        ? line(503, "no leader is known" + damage)
+        : line(
+            503,
+            "node %s leads, and %s: it has applied %d entries"
+                .formatted(status.leader(), activity, status.appliedIndex()));
   }
 }

@@ -42,11 +42,13 @@ public final class AdminService {
   private static final long LOG_POLL_MILLIS = 20;
 
   private final ServedNode served;
+  private final Admission admission;
   private final Peers peers;
   private final Background background;
 
-  public AdminService(ServedNode served, Peers peers, Background background) {
+  public AdminService(ServedNode served, Admission admission, Peers peers, Background background) {
     this.served = served;
+    this.admission = admission;
     this.peers = peers;
     this.background = background;
   }
@@ -143,7 +145,7 @@ public final class AdminService {
     if (node.equals(served.id())) {
       return served.faults().change(link, cuts);
     }
-    Admission.requireKnownUsers(served.node(), caller);
+    admission.requireKnownUsers(caller);
     return peers.changeLinks(node, link, cuts);
   }
 
@@ -153,7 +155,7 @@ public final class AdminService {
   public List<Entry> log(Caller caller, long from, Duration wait) throws InterruptedException {
     Node node = served.node();
     long deadline = System.nanoTime() + wait.toNanos();
-    while ((node.status().appliedIndex() < from || !node.hasCaughtUpOnce())
+    while ((node.status().appliedIndex() < from || !node.lifecycle().hasCaughtUp())
         && System.nanoTime() < deadline) {
       Thread.sleep(LOG_POLL_MILLIS);
     }
@@ -172,7 +174,7 @@ public final class AdminService {
     try {
       List<Entry> entries = node.committed(from);
       if (!entries.isEmpty()) {
-        requireKnownUsers(caller);
+        admission.admitLogRead(caller);
       }
       return entries.stream().filter(entry -> entry.index() <= last).toList();
     } catch (DamagedEntryException e) {
@@ -180,17 +182,6 @@ public final class AdminService {
           ErrorCode.UNAVAILABLE,
           "the disk of node %s has lost entry %d".formatted(served.id(), e.entry().index()),
           "ask another node, or try again after the repair");
-    }
-  }
-
-  /// Refuses to show entries to a client without an identity until this node has caught up after
-  /// its start. Auth may have been enabled while the node was down.
-  public void requireKnownUsers(Caller caller) {
-    Admission.requireKnownUsers(served.node(), caller);
-    if (caller.permissions().needAuthOff()
-        && served.store() != null
-        && !served.node().hasCaughtUpOnce()) {
-      throw RequestException.notCaughtUp();
     }
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param add new learners, or members with a new address, and their addresses
 /// @param promote learners that are to vote
-/// @param remove members that are to leave for good
+/// @param remove members that are to leave
 /// @param vote whether the new nodes of `add` are to vote as soon as they have caught up
 /// @param present whether the nodes of `add` send this request themselves, from the address on
 ///   which they listen
@@ -107,10 +107,13 @@ public record MemberRequest(
 
   private void requirePossible(Configuration before) {
     for (NodeId node : add.keySet()) {
-      requireUnused(node, before);
+      // Only an operator undoes a removal.
+      if (present || !before.allowsReturn()) {
+        requireNotRemoved(node, before);
+      }
     }
     for (NodeId node : promote) {
-      requireUnused(node, before);
+      requireNotRemoved(node, before);
       if (!before.contains(node) && !add.containsKey(node)) {
         throw unknown(node, before, "add it first: raftctl member add " + node + "=HOST:PORT");
       }
@@ -132,10 +135,13 @@ public record MemberRequest(
     }
   }
 
-  private static void requireUnused(NodeId node, Configuration before) {
+  private static void requireNotRemoved(NodeId node, Configuration before) {
     if (before.removed().contains(node)) {
       throw RequestException.excluded(
-          MembershipChange.refusalOfRemoved(node), "use a new id and an empty data directory");
+          MembershipChange.refusalOfRemoved(node, before),
+          before.allowsReturn()
+              ? "add it again first: raftctl member add " + node + "=HOST:PORT"
+              : "use a new id and an empty data directory, or upgrade all members to 0.7.0");
     }
   }
 

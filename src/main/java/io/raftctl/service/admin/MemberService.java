@@ -135,7 +135,7 @@ public final class MemberService {
     // This node has no address of a leader that is being removed. It then answers "not leader",
     // and the sender tries again.
     if (leader != null && !now.leads() && !isPassedOn && addresses.get(leader) != null) {
-      if (!local.knowsUsers()) {
+      if (!local.lifecycle().knowsUsers()) {
         throw RequestException.notCaughtUp(); // The leader would take it for this node's request.
       }
       CompletableFuture<?> forwarded = peers.changeMembers(leader, change, incarnation);

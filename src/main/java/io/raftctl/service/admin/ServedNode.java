@@ -119,7 +119,8 @@ public final class ServedNode {
       String cluster,
       SortedMap<NodeId, Address> members,
       Node node,
-      @Nullable KeyValueStore store) {
+      @Nullable KeyValueStore store,
+      Supplier<List<String>> conflicts) {
     NodeId id = node.status().id();
     FaultControl faults =
         new FaultControl(id, members.keySet(), false, new LinkFaults(id), null, null);
@@ -135,7 +136,7 @@ public final class ServedNode {
         () -> MemberAttributes.NONE,
         ClientCredentials.NONE,
         CommandSize.DEFAULT_BYTES_MAX,
-        List::of);
+        conflicts);
   }
 
   /// The address of a node, or null if it is unknown.
@@ -168,6 +169,7 @@ public final class ServedNode {
         new NodeReport.Details(
             cluster,
             String.valueOf(addressOf(id)),
+            node.lifecycle().state().word(),
             status.firstIndex(),
             status.snapshotIndex(),
             program == null ? "" : program.health().text(),

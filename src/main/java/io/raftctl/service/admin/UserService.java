@@ -83,7 +83,8 @@ public final class UserService {
   private CompletableFuture<UserTable> current(Caller caller) {
     NodeStatus now = node.status();
     boolean knowsAuth =
-        node.hasCaughtUpOnce() || (node.access().users().isEnabled() && node.knowsUsers());
+        node.lifecycle().hasCaughtUp()
+            || (node.access().users().isEnabled() && node.lifecycle().knowsUsers());
     if (knowsAuth && (now.leader() == null || now.members().staysLearner(now.id()))) {
       return CompletableFuture.completedFuture(node.access().users());
     }

@@ -28,10 +28,12 @@ record Exclusion(
   /// The reason to end; null if the node runs on.
   ///
   /// @param isLeaderless whether the node has known no leader for some time
-  @Nullable Expulsion expulsion(boolean isLeaderless) {
-    if (status.removed().contains(status.id())) {
-      return Expulsion.of(
-          new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(status.id())));
+  /// @param hasCaughtUp whether it has caught up since its start
+  @Nullable Expulsion expulsion(boolean isLeaderless, boolean hasCaughtUp) {
+    // A node that was added again passes its own removal while it catches up.
+    if (status.isRemoved(status.id()) && (hasCaughtUp || isLeaderless)) {
+      String why = MembershipChange.refusalOfRemoved(status.id(), status.members());
+      return Expulsion.of(new PeerRefusal(RefusalKind.EXCLUDED, why));
     }
     if (self != null && self.isRolledBack()) {
       return Expulsion.of(

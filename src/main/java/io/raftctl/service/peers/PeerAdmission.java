@@ -41,6 +41,7 @@ public final class PeerAdmission implements PeerCheck {
   private final KnownMembers known;
   private final PeerResponses responses;
   private final Conflicts conflicts;
+  private final LoneNodeGuard lone;
 
   PeerAdmission(
       PeerSettings settings,
@@ -48,13 +49,15 @@ public final class PeerAdmission implements PeerCheck {
       Supplier<Greeting> own,
       KnownMembers known,
       PeerResponses responses,
-      Conflicts conflicts) {
+      Conflicts conflicts,
+      LoneNodeGuard lone) {
     this.settings = settings;
     this.local = local;
     this.own = own;
     this.known = known;
     this.responses = responses;
     this.conflicts = conflicts;
+    this.lone = lone;
   }
 
   /// Refuses a request that a node of another history sends or forwards.
@@ -79,6 +82,10 @@ public final class PeerAdmission implements PeerCheck {
   @Override
   public @Nullable PeerRefusal refusal(Greeting sender, String to, @Nullable CertifiedName caller) {
     PeerRefusal refusal = wrongName(sender, to, caller);
+    if (refusal == null
+        || (refusal.kind() == RefusalKind.OTHER_CLUSTER && wrongId(sender, to, caller) == null)) {
+      lone.greeted(sender);
+    }
     if (refusal == null) {
       known.noteReached();
       refusal = wrongNode(sender, own.get());
@@ -99,6 +106,11 @@ public final class PeerAdmission implements PeerCheck {
               .formatted(PeerRefusal.shown(sender.cluster()), settings.cluster());
       return new PeerRefusal(RefusalKind.OTHER_CLUSTER, why);
     }
+    return wrongId(sender, to, caller);
+  }
+
+  private @Nullable PeerRefusal wrongId(
+      Greeting sender, String to, @Nullable CertifiedName caller) {
     if (!to.equals(settings.id().value())) {
       return other(
           "its messages are for node '%s', but the receiver is node '%s'"
@@ -131,8 +143,10 @@ public final class PeerAdmission implements PeerCheck {
     }
     NodeStatus status = local.status();
     // Only a committed entry excludes a node, because an uncommitted one may be replaced.
-    if (status.removed().contains(sender.id())) {
-      return new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(sender.id()));
+    if (status.isRemoved(sender.id())
+        && (sender.identity() == null || !sender.identity().hasReturnedAfter(status.members()))) {
+      return new PeerRefusal(
+          RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(sender.id(), status.members()));
     }
     PeerRefusal refusal = duplicate(sender);
     if (refusal == null) {

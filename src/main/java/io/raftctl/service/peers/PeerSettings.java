@@ -6,25 +6,40 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.service.RequestException;
+import io.raftctl.transport.Expulsion;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The options by which a node finds its cluster.
 ///
 /// @param cluster the cluster's name in messages between nodes
 /// @param members the addresses of `--peers`, and that of this node
 /// @param join the addresses of `--join`
-/// @param keepsUpdatedAddress whether an address that an operator enters for the running node stays
-///   in the log, as after `etcdctl member update`
+/// @param isOfEtcdCommand whether `raftctl etcd` has started the node. As in etcd, the data then
+///   take precedence over the options, and an address from `etcdctl member update` stays in the log
 public record PeerSettings(
     String cluster,
     NodeId id,
     SortedMap<NodeId, Address> members,
     List<Address> join,
-    boolean keepsUpdatedAddress) {
+    boolean isOfEtcdCommand) {
+
+  /// Whether an empty directory would become a cluster of this node alone.
+  boolean namesNoPeer() {
+    return members.size() == 1 && join.isEmpty();
+  }
+
+  /// The options with which this node returns to a cluster that it has learned of from its members;
+  /// null if the operator has to name that cluster.
+  public @Nullable PeerSettings returningTo(Expulsion.FormerCluster former) {
+    return isOfEtcdCommand || former.name().equals(cluster)
+        ? new PeerSettings(former.name(), id, members, former.members(), isOfEtcdCommand)
+        : null;
+  }
 
   /// Refuses options that describe another cluster than the data directory does. The members may
   /// have changed since the options were written, so a single peer in common is enough.
@@ -32,6 +47,9 @@ public record PeerSettings(
   /// @param raft the core with the directory's log
   /// @throws ClusterException with the way out
   public void requireFit(Raft raft, String directory) {
+    if (isOfEtcdCommand) {
+      return;
+    }
     if (!raft.identity().isRecorded() || raft.isDamaged()) {
       return; // The log is incomplete, so its members may be out of date.
     }

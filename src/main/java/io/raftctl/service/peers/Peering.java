@@ -41,6 +41,7 @@ public final class Peering implements PeerConnections.Observer {
   private final Conflicts conflicts;
   private final PeerAdmission admission;
   private final FoundingGuard founding;
+  private final LoneNodeGuard lone;
   private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
   private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
   private volatile long incarnation = NodeIncarnation.UNKNOWN;
@@ -66,8 +67,9 @@ public final class Peering implements PeerConnections.Observer {
     this.known = new KnownMembers(settings, local);
     this.responses = new PeerResponses(settings.cluster(), local);
     this.conflicts = new Conflicts(background, log);
+    this.lone = new LoneNodeGuard(settings, local, background);
     this.admission =
-        new PeerAdmission(settings, local, this::greeting, known, responses, conflicts);
+        new PeerAdmission(settings, local, this::greeting, known, responses, conflicts, lone);
     this.founding = new FoundingGuard(settings, local);
   }
 
@@ -92,6 +94,7 @@ public final class Peering implements PeerConnections.Observer {
 
   /// The node has loaded its data, and may greet its peers.
   public void begin(long ofDirectory) {
+    lone.begin();
     incarnation = ofDirectory;
     known.connected().forEach(known::probe);
   }
@@ -128,6 +131,9 @@ public final class Peering implements PeerConnections.Observer {
   public void contacted(NodeId peer, @Nullable Response response) {
     responses.put(peer, response);
     founding.contacted(peer, response);
+    if (response != null) {
+      lone.contacted(response);
+    }
     if (response != null && response.refusal() != null) {
       conflicts.report(
           peer,
@@ -152,14 +158,19 @@ public final class Peering implements PeerConnections.Observer {
     }
     lastingObstacle()
         .ifPresent(line -> conflicts.report(settings.id(), line, Conflicts.Shown.NEVER));
+    Expulsion claimed = lone.check(isLeaderless);
+    if (claimed != null) {
+      expulsion.complete(claimed);
+      return;
+    }
     Exclusion exclusion = new Exclusion(status, local.identity(), responses.all());
     if (exclusion.isMismatched(peers.size())) {
       mismatched.complete(null);
     }
-    Expulsion reason = exclusion.expulsion(isLeaderless);
+    Expulsion reason = exclusion.expulsion(isLeaderless, local.lifecycle().hasCaughtUp());
     if (reason != null) {
       expulsion.complete(reason);
-    } else if (!expulsion.isDone() && local.halted() == null) {
+    } else if (!expulsion.isDone() && !local.lifecycle().isEnding()) {
       registration.check(incarnation, isLeaderless);
     }
   }

@@ -83,7 +83,7 @@ final class Registration {
   /// that address stays in the log, as after `etcdctl member update`.
   private boolean isUpdated(NodeStatus status) {
     String recorded = status.members().addresses().get(settings.id());
-    return settings.keepsUpdatedAddress()
+    return settings.isOfEtcdCommand()
         && wasRecorded
         && recorded != null
         && !recorded.equals(knownMembers.own().toString());

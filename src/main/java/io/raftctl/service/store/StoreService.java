@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Answers typed requests to the store, on any node. Any thread may call, and no call waits.
 ///
@@ -95,7 +96,7 @@ public final class StoreService {
   }
 
   /// Begins to keep the store within its limits whenever this node leads.
-  public void startUpkeep(StoreUpkeep.Limits limits, Consumer<String> log) {
+  public void startUpkeep(Supplier<StoreUpkeep.Limits> limits, Consumer<String> log) {
     new StoreUpkeep(store, limits, store.local()::quotaPermille, log).start(background);
   }
 
@@ -118,7 +119,7 @@ public final class StoreService {
   /// The keys of this node for a hash, which etcd gives only to root.
   public KeySpace keysToHash(Caller caller) {
     caller.permissions().requireRootIfUser();
-    Admission.requireKnownUsers(node, caller);
+    admission.requireKnownUsers(caller);
     Consumer<KeySpace> keepOnly = largeResults.keepValues(caller);
     KeySpace keys = localKeys();
     keepOnly.accept(keys);
@@ -128,7 +129,7 @@ public final class StoreService {
   /// The keys of this node, for a client that wants the sizes in a range.
   public KeySpace keysToMeasure(Caller caller, KeyRange range) {
     caller.requireRead(range);
-    if (!node.hasCaughtUpOnce()) {
+    if (!node.lifecycle().hasCaughtUp()) {
       throw RequestException.notCaughtUp();
     }
     return localKeys();
@@ -317,7 +318,7 @@ public final class StoreService {
   /// users.
   private CompletableFuture<Long> revisionForWatch(Caller caller) {
     CompletableFuture<Long> newest = newestRevision(caller);
-    return node.hasCaughtUpOnce()
+    return node.lifecycle().hasCaughtUp()
         ? newest
         : newest.thenCompose(revision -> currentKeys(caller).thenApply(_ -> revision));
   }

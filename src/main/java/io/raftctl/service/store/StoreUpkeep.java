@@ -10,11 +10,16 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /// Writes the decisions of a leader about the size of the store into the log, so that all nodes and
 /// later leaders share them: the limit of the history, the alarm of the quota, and compactions
 /// because of short memory.
 public final class StoreUpkeep {
+  /// The beginning of the line about a compaction.
+  public static final String COMPACTED =
+      "memory is short, so the history was compacted to revision ";
+
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -30,14 +35,15 @@ public final class StoreUpkeep {
   public record Limits(long historyBytes, long heapBytes) {}
 
   private final NodeStore store;
-  private final Limits limits;
+  private final Supplier<Limits> limits;
   private final IntSupplier quotaPermille;
   private final Consumer<String> log;
   private final AtomicBoolean isWriting = new AtomicBoolean();
 
   /// @param quotaPermille the share of its quota that the store takes; 1000 while it refuses writes
   /// @param log takes a line for each compaction
-  StoreUpkeep(NodeStore store, Limits limits, IntSupplier quotaPermille, Consumer<String> log) {
+  StoreUpkeep(
+      NodeStore store, Supplier<Limits> limits, IntSupplier quotaPermille, Consumer<String> log) {
     this.store = store;
     this.limits = limits;
     this.quotaPermille = quotaPermille;
@@ -55,7 +61,7 @@ public final class StoreUpkeep {
       return;
     }
     boolean isAtQuota = quotaPermille.getAsInt() >= 1000;
-    Request.Settings wanted = new Request.Settings(limits.historyBytes, isAtQuota);
+    Request.Settings wanted = new Request.Settings(limits.get().historyBytes, isAtQuota);
     if (!wanted.equals(keys.settings())) {
       write(wanted, () -> {});
       return;
@@ -63,14 +69,11 @@ public final class StoreUpkeep {
     // As in etcd, only an operator makes room under the quota.
     boolean isShort =
         keys.heapBytes() > share(HEAP_PERCENT_MAX) || (status.memoryFull() && !isAtQuota);
-    if (limits.historyBytes > 0
+    if (limits.get().historyBytes > 0
         && isShort
         && keys.historyHeapBytes() > share(HISTORY_PERCENT_MIN)) {
       long revision = keys.middleOfHistory();
-      String line =
-          "memory is short, so the history was compacted to revision "
-              + revision
-              + "; compact more often, or give the nodes more memory";
+      String line = COMPACTED + revision + "; compact more often, or give the nodes more memory";
       if (revision > keys.compactedRevision()) {
         write(new Request.Compact(revision), () -> log.accept(line));
       }
@@ -78,7 +81,7 @@ public final class StoreUpkeep {
   }
 
   private long share(int percent) {
-    return limits.heapBytes / 100 * percent;
+    return limits.get().heapBytes / 100 * percent;
   }
 
   private void write(Request request, Runnable done) {

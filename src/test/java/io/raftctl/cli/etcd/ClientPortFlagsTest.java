@@ -63,7 +63,7 @@ class ClientPortFlagsTest {
     }
     server =
         TestNodes.start(FlagSettings.of(new FlagValues(flags, _ -> {}), folder, _ -> {}), _ -> {});
-    server.led().join();
+    server.ready().join();
   }
 
   @AfterEach

@@ -68,7 +68,7 @@ class DataDirectoriesTest {
 
   private static String value(NodeSettings settings) throws Exception {
     try (NodeServer server = TestNodes.start(settings, _ -> {})) {
-      server.led().join();
+      server.ready().join();
       return Requests.get(server.address(), "/kv/k").body();
     }
   }

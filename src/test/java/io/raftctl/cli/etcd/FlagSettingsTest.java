@@ -115,7 +115,7 @@ class FlagSettingsTest {
             "listen-client-urls", "http://127.0.0.1:0",
             "advertise-client-urls", "http://127.0.0.1:0");
     try (NodeServer server = TestNodes.start(founder, _ -> {})) {
-      server.led().join();
+      server.ready().join();
       String learner = "{\"peerURLs\":[\"http://%s\"],\"isLearner\":true}".formatted(own);
       assertThat(Requests.post(server.address(), "/v3/cluster/member/add", learner).body())
           .contains(own.toString());
@@ -249,13 +249,14 @@ class FlagSettingsTest {
     assertThatThrownBy(() -> settings("discovery-srv", "example.org"))
         .hasMessageContaining("does not support --discovery-srv");
     String port = "http://" + FreePorts.address();
-    TestNodes.start(
-            settings(
-                "listen-peer-urls", port,
-                "listen-client-urls", "http://127.0.0.1:0",
-                "advertise-client-urls", "http://127.0.0.1:0"),
-            _ -> {})
-        .close();
+    NodeSettings first =
+        settings(
+            "listen-peer-urls", port,
+            "listen-client-urls", "http://127.0.0.1:0",
+            "advertise-client-urls", "http://127.0.0.1:0");
+    try (NodeServer server = TestNodes.start(first, _ -> {})) {
+      server.ready().get();
+    }
 
     assertThat(settings("discovery-srv", "example.org").id().value()).isEqualTo("default");
   }

@@ -276,8 +276,8 @@ class RestoredClusterTest {
     try (NodeServer one = start("1", peers)) {
       assertThat(statusWithToken(one.address())).as("without a leader").isNotEqualTo(200);
       try (NodeServer two = start("2", peers)) {
-        one.led().join();
-        two.led().join();
+        one.ready().join();
+        two.ready().join();
         assertThat(revision(one.address()))
             .isGreaterThan(reached)
             .isEqualTo(revision(two.address()));

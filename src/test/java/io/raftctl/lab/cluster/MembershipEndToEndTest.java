@@ -132,12 +132,10 @@ class MembershipEndToEndTest {
     start(removed, "--peers=1=%s,2=%s,3=%s".formatted(address(1), address(2), address(3)));
     assertThat(ended(removed)).isEqualTo(DENIED);
     assertThat(Files.readString(folder.resolve(removed + ".err")))
-        .contains("node " + removed + " was removed, and its id cannot be used again");
+        .contains("node " + removed + " was removed", "member add");
     assertThat(nodes.run("status").out()).startsWith(before);
 
-    ProcessRun again = nodes.run("member", "add", removed + "=" + address(removed));
-    again.assertExit(DENIED);
-    assertThat(again.err()).contains("its id cannot be used again; use a new id");
+    assertOk("member", "add", removed + "=" + address(removed));
   }
 
   /// The node no longer knows how it voted. Entries that it had acknowledged together with one

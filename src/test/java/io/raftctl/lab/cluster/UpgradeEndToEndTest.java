@@ -18,6 +18,7 @@ import io.raftctl.client.Outcome;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.Ports;
@@ -93,6 +94,7 @@ class UpgradeEndToEndTest {
     if (upgraded.contains(node.id())) {
       words.addAll(
           List.of(
+              "--rejoin",
               "--tls-mode=accept",
               "--tls-ca=" + certificates.resolve("ca.crt"),
               "--tls-cert=" + certificates.resolve("node.crt"),
@@ -173,6 +175,25 @@ class UpgradeEndToEndTest {
       Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
       assertThat(Files.readString(last.log())).contains("upgrade this node");
     }
+  }
+
+  @Test
+  void memberThatHasLostItsDiskUnderRelease05RejoinsAfterTheUpgrade() throws Exception {
+    start(ReleasedJar.RELEASE_0_5);
+    putAtEachNode();
+    for (NodeProcess node : cluster.nodes()) {
+      cluster.stop(node);
+    }
+    NodeProcess lost = cluster.nodes().getLast();
+    ClusterDirectory.deleteTree(lost.description().data());
+    upgraded.addAll(ALL);
+
+    for (NodeProcess node : cluster.nodes()) {
+      cluster.start(node);
+    }
+
+    Await.until(
+        "the node votes again", () -> Files.readString(lost.log()).contains("is a voter again"));
   }
 
   @Test

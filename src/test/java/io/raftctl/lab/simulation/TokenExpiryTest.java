@@ -21,6 +21,9 @@ import org.junit.jupiter.api.Test;
 class TokenExpiryTest {
   private static final long MINUTE_MICROS = 60_000_000;
 
+  /// The node's own wall clock never gets there, so only the clock of this test ends the token.
+  private static final long EXPIRY_MILLIS = Duration.ofDays(365 * 1_000).toMillis();
+
   private long clockMillis;
 
   @Test
@@ -40,13 +43,15 @@ class TokenExpiryTest {
     new TokenExpiry(node.commands(), () -> clockMillis, node).start();
     var _ =
         node.tokens()
-            .create(Caller.NODE, new AccessToken("a".repeat(64), "", List.of("read"), "", 1_000));
+            .create(
+                Caller.NODE,
+                new AccessToken("a".repeat(64), "", List.of("read"), "", EXPIRY_MILLIS));
 
-    clockMillis = Duration.ofDays(2).toMillis();
+    clockMillis = EXPIRY_MILLIS + Duration.ofDays(2).toMillis();
     world.pass(10 * MINUTE_MICROS);
     clockMillis = 0;
     world.pass(MINUTE_MICROS);
-    clockMillis = 1_000;
+    clockMillis = EXPIRY_MILLIS;
     world.pass(58 * MINUTE_MICROS);
     assertThat(node.commands().node().access().all()).hasSize(1);
 

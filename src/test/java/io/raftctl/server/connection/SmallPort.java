@@ -102,7 +102,8 @@ final class SmallPort implements AutoCloseable {
                 PortTls.none(_ -> {}),
                 connections,
                 GrpcMethods.of(services),
-                Duration.ofSeconds(10))
+                Duration.ofSeconds(10),
+                PortSniffer.AT_ONCE)
             .install(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())

@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeServices;
@@ -21,6 +22,9 @@ import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.peers.PeerSettings;
+import io.raftctl.service.peers.PeeredNode;
+import io.raftctl.service.peers.Peering;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -93,7 +97,13 @@ public final class OneNode implements AutoCloseable {
             peers,
             new HealthService(
                 served, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, List::of),
-            (_, _) -> {},
+            new Peering(
+                new PeerSettings("test", SELF, members, List.of(), false),
+                node,
+                1,
+                FormatVersion.NEWEST,
+                new PeeredNode("test", "1", List.of()),
+                _ -> {}),
             io,
             _ -> {});
     grpc = services.grpc(TestAccess.of(node, false), null);

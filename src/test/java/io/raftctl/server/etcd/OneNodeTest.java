@@ -11,6 +11,7 @@ import io.grpc.stub.MetadataUtils;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
+import io.raftctl.node.Lifecycle;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmType;
@@ -203,7 +204,7 @@ class OneNodeTest {
     try (OneNode follower = OneNode.following(one.address);
         RecordedWatches stream = new RecordedWatches(follower.channel)) {
       follower.store.beginRevisions();
-      follower.node.caughtUpOnce = false;
+      follower.node.state = Lifecycle.State.CATCHING_UP;
       // The follower has applied the put when the leader confirms its read.
       follower.node.beforeState = () -> follower.store.apply(1, "put k v".getBytes(UTF_8));
       RangeRequest stale = GET.toBuilder().setSerializable(true).build();
@@ -212,7 +213,7 @@ class OneNodeTest {
           WatchCreateRequest.newBuilder().setKey(GET.getKey()).setStartRevision(2).build();
       assertThat(stream.create(watch).getHeader().getRevision()).isEqualTo(3);
     }
-    one.node.caughtUpOnce = false;
+    one.node.state = Lifecycle.State.CATCHING_UP;
     assertThat(health(Map.of())).isEqualTo(503);
   }
 
@@ -311,7 +312,8 @@ class OneNodeTest {
   }
 
   private int health(Map<String, String> query) throws Exception {
-    return new HealthProbe(one.served, one.services.store(), one.services.admin())
+    return new HealthProbe(
+            one.served, one.services.assembled().store(), one.services.assembled().admin())
         .health(
             request("GET", "/health", query, new Credentials(null, null, true), ""), Caller.NODE)
         .get(30, TimeUnit.SECONDS)
@@ -406,12 +408,12 @@ class OneNodeTest {
         Duration.ofMinutes(1),
         _ -> {});
     Caller stranger = new Caller(ClientApi.RAFTCTL, Permissions.ALL);
-    one.node.caughtUpOnce = false;
+    one.node.state = Lifecycle.State.CATCHING_UP;
 
-    assertThatThrownBy(() -> one.services.admin().log(stranger, 1, Duration.ZERO))
+    assertThatThrownBy(() -> one.services.assembled().admin().log(stranger, 1, Duration.ZERO))
         .hasMessageContaining("has not caught up");
-    assertThat(one.services.admin().log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
-    one.node.caughtUpOnce = true;
-    assertThat(one.services.admin().log(stranger, 1, Duration.ZERO)).hasSize(1);
+    assertThat(one.services.assembled().admin().log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
+    one.node.state = Lifecycle.State.SERVING;
+    assertThat(one.services.assembled().admin().log(stranger, 1, Duration.ZERO)).hasSize(1);
   }
 }

@@ -63,7 +63,7 @@ public final class ThreeNodes implements AutoCloseable {
       throw e;
     }
     members.values().forEach(address -> channels.add(connect(address)));
-    Await.until("all nodes can serve", () -> servers.stream().allMatch(it -> it.led().isDone()));
+    Await.until("all nodes can serve", () -> servers.stream().allMatch(it -> it.ready().isDone()));
   }
 
   /// Opens a connection to any server. The caller closes it before this object.

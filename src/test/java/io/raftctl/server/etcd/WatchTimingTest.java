@@ -67,7 +67,7 @@ class WatchTimingTest {
     assertThat(stream.read().getWatchId()).isEqualTo(1);
     one.put("other");
 
-    one.services.store().watches().reportProgress();
+    one.services.assembled().store().watches().reportProgress();
     WatchResponse report = stream.read();
     assertThat(report.getWatchId()).isZero();
     assertThat(report.getEventsCount()).isZero();
@@ -251,7 +251,7 @@ class WatchTimingTest {
     create(stream, watch("k").setStartRevision(2).setProgressNotify(true));
     assertThat(stream.read().getCompactRevision()).isEqualTo(3);
 
-    one.services.store().watches().reportProgress();
+    one.services.assembled().store().watches().reportProgress();
     WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
     for (int i = 0; i < 2; i++) { // The first reply may precede the other report.
       stream.write(WatchRequest.newBuilder().setProgressRequest(progress).build());

@@ -17,9 +17,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The limits of a port that is open to strangers.
 class PortSnifferTest {
@@ -37,6 +41,10 @@ class PortSnifferTest {
   }
 
   private void serve(Duration firstBytesMax) throws IOException {
+    serve(firstBytesMax, PortSniffer.AT_ONCE);
+  }
+
+  private void serve(Duration firstBytesMax, CompletionStage<?> http2Begins) throws IOException {
     Routes routes =
         new Routes() {
           @Override
@@ -55,7 +63,8 @@ class PortSnifferTest {
                 PortTls.none(_ -> {}),
                 new Connections(new Budget(1 << 30), 10, io.group().next(), _ -> {}),
                 GrpcMethods.of(List.of()),
-                firstBytesMax)
+                firstBytesMax,
+                http2Begins)
             .install(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
@@ -96,5 +105,25 @@ class PortSnifferTest {
     spoken.getInputStream().skipNBytes(spoken.getInputStream().available());
     spoken.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     assertThat(spoken.getInputStream().read()).isEqualTo('H');
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000})
+  void http2WaitsUntilThePortTakesItAndHttp1DoesNot(int earlyFrames) throws Exception {
+    CompletableFuture<Void> http2Begins = new CompletableFuture<>();
+    serve(Duration.ofSeconds(1), http2Begins);
+    Socket held = connect();
+    String emptySettings = "\0\0\0\4\0\0\0\0\0";
+    String start = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + emptySettings.repeat(1 + earlyFrames);
+    held.getOutputStream().write(start.getBytes(StandardCharsets.US_ASCII));
+
+    assertThat(answers(connect())).isTrue();
+    assertThat(connect().getInputStream().read())
+        .as("a later, silent one has timed out")
+        .isEqualTo(-1);
+    assertThat(held.getInputStream().available()).isZero();
+
+    http2Begins.complete(null);
+    assertThat(held.getInputStream().readNBytes(4)).as("a frame of settings").endsWith(4);
   }
 }

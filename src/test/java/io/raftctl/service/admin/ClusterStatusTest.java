@@ -10,6 +10,7 @@ import io.raftctl.api.status.Observation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.server.TestNodes;
+import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.admin.Peers.StatusAnswer;
@@ -136,7 +137,8 @@ class ClusterStatusTest {
   private static ClusterStatus viewOfStartingNode(Function<NodeId, StatusAnswer> peers) {
     NodeId self = new NodeId("1");
     ServedNode served =
-        ServedNode.withoutPort("test", new TreeMap<>(MEMBERS), TestNodes.starting(self), null);
+        ServedNode.withoutPort(
+            "test", new TreeMap<>(MEMBERS), TestNodes.starting(self), null, List::of);
     Peers others =
         new Peers() {
           @Override
@@ -172,7 +174,8 @@ class ClusterStatusTest {
             action.run();
           }
         };
-    return new AdminService(served, others, atOnce).cluster().join();
+    Admission admission = new Admission(served.node(), served.members(), null, 1, 1, false);
+    return new AdminService(served, admission, others, atOnce).cluster().join();
   }
 
   private static StatusAnswer answer(NodeReport node) {

@@ -145,7 +145,7 @@ class MovedHostTest {
               Requests.post(first.address(), "/v1/members", change).statusCode() == 200
                   || Requests.post(second.address(), "/v1/members", change).statusCode() == 200);
       try (NodeServer third = start("3", now, _ -> {})) {
-        Await.until("it follows the leader", () -> third.led().isDone());
+        Await.until("it follows the leader", () -> third.ready().isDone());
         Await.until("the new address is recorded", () -> cluster(first).contains(now.toString()));
       }
     }

@@ -45,7 +45,10 @@ class StoreUpkeepTest implements NodeStore {
   private void update(int times, long historyBytes, long heapBytes) {
     StoreUpkeep upkeep =
         new StoreUpkeep(
-            this, new StoreUpkeep.Limits(historyBytes, heapBytes), store::quotaPermille, log::add);
+            this,
+            () -> new StoreUpkeep.Limits(historyBytes, heapBytes),
+            store::quotaPermille,
+            log::add);
     for (int i = 0; i < times; i++) {
       upkeep.check();
       assertThat(store.apply(0, PUT).ok()).isTrue();

@@ -16,6 +16,7 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -392,7 +393,9 @@ class PeerDeliveryTest {
     Await.until("it knows", () -> !pair.get(0).refusals.isEmpty());
 
     assertThat(pair.get(0).refusals.peek())
-        .isEqualTo(new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(ONE)));
+        .isEqualTo(
+            new PeerRefusal(
+                RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(ONE, Configuration.EMPTY)));
     assertThat(pair.get(1).received).isEmpty();
   }
 

@@ -152,7 +152,8 @@ class RenewedCertificateTest {
             tls,
             new Connections(new Budget(1 << 30), 10, peerIo.group().next(), _ -> {}),
             GrpcMethods.of(List.of()),
-            Duration.ofSeconds(10))
+            Duration.ofSeconds(10),
+            PortSniffer.AT_ONCE)
         .install(NettyServerBuilder.forPort(0))
         .bossEventLoopGroup(peerIo.group())
         .workerEventLoopGroup(peerIo.group())

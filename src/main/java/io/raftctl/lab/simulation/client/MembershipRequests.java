@@ -78,7 +78,7 @@ public final class MembershipRequests {
       addAbsent(node);
     }
     List<Address> all = world.machines().stream().map(SimulatedNode::address).toList();
-    asking.forEach(id -> world.node(id).joinThrough(all));
+    asking.forEach(id -> world.node(id).options().joinThrough(all));
   }
 
   private void record(SimulatedNode leader) {

@@ -60,7 +60,17 @@ final class SimulatedUser {
             new UserChange(Kind.ROLE_ADD, name),
             new UserChange(Kind.USER_GRANT_ROLE, name).withRole(name),
             new UserChange(Kind.ROLE_GRANT_PERMISSION, name).withKeys(GRANT)),
-        () -> send(process.anyNode(), clients.leased(KEY, 0), this::revoke, this::revoke));
+        () -> {
+          askAsStranger(new SimulatedStranger(clients.world()));
+          send(process.anyNode(), clients.leased(KEY, 0), this::revoke, this::revoke);
+        });
+  }
+
+  private void askAsStranger(SimulatedStranger stranger) {
+    if (!clients.world().isSettling()) {
+      clients.world().machines().forEach(stranger::ask);
+      process.after(PAUSE, () -> askAsStranger(stranger));
+    }
   }
 
   private void revoke(AccessToken token) {

@@ -82,6 +82,7 @@ public enum Mark {
   NODE_JOINED,
   /// A joining node is removed because it does not catch up.
   JOINER_DISMISSED,
+  REMOVED_NODE_RETURNED,
   NODE_MOVED,
   /// A node has lost its term and vote, and takes part in votes again.
   VOTE_LOST_AND_REGAINED,

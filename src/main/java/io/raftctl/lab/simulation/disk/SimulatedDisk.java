@@ -71,6 +71,9 @@ public final class SimulatedDisk implements Disk {
   /// The names of files for which there was no space, one for each refused creation or write.
   private final List<String> refused = new ArrayList<>();
 
+  /// The files that were deleted under the running process.
+  private final List<String> unlinked = new ArrayList<>();
+
   private boolean copiesOnWrite;
   private boolean remembersWrites;
 
@@ -326,6 +329,31 @@ public final class SimulatedDisk implements Disk {
     return bytesMax == Long.MAX_VALUE ? bytesMax : Math.max(0, bytesMax - used());
   }
 
+  /// Deletes all files under the running process, as `rm -r` does.
+  public void unlinkAll() {
+    unlinked.addAll(files.keySet());
+    contents().forEach(this::lose);
+  }
+
+  @Override
+  public @Nullable String findUnlinked(Predicate<String> names) {
+    return unlinked.stream().filter(names).findFirst().orElse(null);
+  }
+
+  /// Nobody reads these files again, so they are removed.
+  @Override
+  public String setAside(String mark) throws IOException {
+    for (String file : list()) {
+      if (!file.equals(mark)) {
+        remove(file);
+      }
+    }
+    syncDirectory();
+    remove(mark);
+    syncDirectory();
+    return name + "/aside";
+  }
+
   /// The disk, as error messages name it.
   @Override
   public String toString() {
@@ -398,6 +426,7 @@ public final class SimulatedDisk implements Disk {
 
   private void endProcess() {
     restarts++;
+    unlinked.clear();
     down = false;
     crashAt = NEVER;
     failAt = NEVER;

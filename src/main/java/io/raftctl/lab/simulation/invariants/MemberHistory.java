@@ -23,6 +23,9 @@ public final class MemberHistory {
     if (!sameRoles(now, members)) {
       marks.add(Mark.MEMBERS_CHANGED);
     }
+    if (members.removed().stream().anyMatch(now::contains)) {
+      marks.add(Mark.REMOVED_NODE_RETURNED);
+    }
     for (NodeId joiner : members.joining()) {
       if (now.votes(joiner)) {
         marks.add(Mark.NODE_JOINED);

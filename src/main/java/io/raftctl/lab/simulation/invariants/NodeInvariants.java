@@ -1,10 +1,12 @@
 package io.raftctl.lab.simulation.invariants;
 
+import io.raftctl.node.Lifecycle;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.progress.QueuedBytes;
 import java.util.List;
 
@@ -127,6 +129,18 @@ public final class NodeInvariants {
       throw new Violation(
           "bounds: node %s has %d bytes %s%s, and may have %d"
               .formatted(raft.id(), bytes, what, peer, max));
+    }
+  }
+
+  /// Checks that a node is not ready before its promotion is committed.
+  ///
+  /// @param committed the members by the cluster's committed log
+  public void checkReadiness(Lifecycle lifecycle, Configuration committed) {
+    if (lifecycle.state() == Lifecycle.State.SERVING && committed.joining().contains(raft.id())) {
+      NodeIdentity own = raft.identity();
+      // A process from before the member's return does not know of that return.
+      boolean isOfThisMember = own.rejoins() == committed.rejoinsOf(own.id());
+      Violation.unless(!isOfThisMember, "readiness: node %s is ready, but has no vote", raft.id());
     }
   }
 }

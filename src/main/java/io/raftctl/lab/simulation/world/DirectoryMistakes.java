@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.world;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.DurableModel;
@@ -8,6 +9,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.storage.DataDirectory;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.RefusalKind;
 import java.util.Objects;
@@ -22,8 +24,8 @@ public final class DirectoryMistakes {
     EMPTIED,
     ROLLED_BACK,
 
-    /// Rolled back, and the node has noticed it.
-    OUTDATED
+    /// Deleted under the running node.
+    DELETED
   }
 
   private record Copy(SimulatedDisk disk, DurableModel content, long incarnation) {}
@@ -34,6 +36,7 @@ public final class DirectoryMistakes {
   private State state = State.INTACT;
   private boolean mayRejoin;
   private boolean isClone;
+  private boolean wasExpelledAsRemoved;
   private @Nullable Copy copy;
 
   DirectoryMistakes(SimulatedNode node, World world, NodeId id) {
@@ -46,9 +49,40 @@ public final class DirectoryMistakes {
     return state == State.INTACT;
   }
 
-  /// Whether the node refuses to start.
-  boolean isOutdated() {
-    return state == State.OUTDATED;
+  boolean isDeleted() {
+    return state == State.DELETED;
+  }
+
+  private boolean isMarkedAsOutdated() {
+    return node.storage().contents().contains(DataDirectory.OUTDATED);
+  }
+
+  /// The node is about to start.
+  void starts() {
+    wasExpelledAsRemoved = false;
+    if (isMarkedAsOutdated() && world.injectedBug().harms() != null) {
+      node.storage().lose(DataDirectory.OUTDATED); // Nodes that lack a rule may lose entries.
+    } else if (isMarkedAsOutdated() && mayRejoin) {
+      loseData(node.storage());
+    }
+  }
+
+  void started() {
+    Violation.unless(!isMarkedAsOutdated(), "identity: node %s starts on outdated files", id);
+  }
+
+  /// The node has refused to start. Only its directory may be the reason.
+  void refused(ClusterException refusal) {
+    if (!isMarkedAsOutdated()) {
+      throw refusal;
+    }
+    world.note(id, id + " does not start: " + refusal.problem().message());
+  }
+
+  /// Deletes all files of the running node.
+  void delete() {
+    node.storage().unlinkAll();
+    state = State.DELETED;
   }
 
   boolean mayRejoin() {
@@ -62,7 +96,10 @@ public final class DirectoryMistakes {
 
   /// Gives the stopped node an empty disk.
   public void empty() {
-    SimulatedDisk disk = world.config().disks().empty(id, node.random());
+    loseData(world.config().disks().empty(id, node.random()));
+  }
+
+  private void loseData(SimulatedDisk disk) {
     node.mount(disk, world.injectedBug().incarnation(NodeIncarnation.draw(node.random())));
     state = State.EMPTIED;
     copy = null;
@@ -115,9 +152,6 @@ public final class DirectoryMistakes {
   /// Adds `--rejoin` to the options of the stopped node.
   public void allowRejoin() {
     mayRejoin = true;
-    if (isOutdated()) {
-      empty();
-    }
   }
 
   /// The node would exit. Most such nodes run on here, as if a supervisor restarted them at once.
@@ -127,7 +161,9 @@ public final class DirectoryMistakes {
     boolean isHealthy =
         isIntact()
             && !isClone
+            && !(reason.former() != null && world.hasNeighbour())
             && raft.identity().isRecorded()
+            && raft.identity().rejoins() == world.safety().members().rejoinsOf(id)
             && world.safety().members().contains(id);
     // Nodes that lack a rule may lose committed entries.
     if (world.injectedBug().harms() != null) {
@@ -135,20 +171,31 @@ public final class DirectoryMistakes {
     }
     Violation.unless(
         !isHealthy, "identity: the healthy node %s ends: %s", id, reason.problem().message());
-    if (reason.kind() == RefusalKind.OUTDATED && !isClone) {
-      world.coverage().reach(Mark.ROLLBACK_DETECTED);
+    wasExpelledAsRemoved = reason.kind() == RefusalKind.EXCLUDED;
+    if (reason.former() != null) {
       node.stop();
-      state = State.OUTDATED;
-      if (mayRejoin) {
-        empty();
+      if (mayRejoin && node.options().returnTo(reason.former())) {
         node.start();
       }
+    } else if (reason.kind() == RefusalKind.OUTDATED && !isClone) {
+      world.coverage().reach(Mark.ROLLBACK_DETECTED);
+      restart();
     }
+  }
+
+  private void restart() {
+    node.stop();
+    node.start();
   }
 
   /// Called after each turn.
   void turned() {
     Configuration members = world.safety().members();
+    if (wasExpelledAsRemoved && members.contains(id)) {
+      wasExpelledAsRemoved = false;
+      NodeRun expelled = Objects.requireNonNull(node.run());
+      expelled.plan(0, this::restart); // The operator has added the node again.
+    }
     if (state == State.EMPTIED
         && members.rejoinsOf(id) > 0
         && members.votes(id)

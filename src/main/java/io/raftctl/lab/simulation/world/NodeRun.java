@@ -32,8 +32,10 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
+import io.raftctl.service.lifecycle.NodeDirectory;
 import io.raftctl.service.peers.Peering;
 import io.raftctl.statemachine.LargeValue;
+import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
@@ -41,6 +43,7 @@ import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RoundTrips;
 import io.raftctl.transport.Transport;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -110,7 +113,7 @@ public final class NodeRun implements AutoCloseable {
   private final Deque<Runnable> delayed = new ArrayDeque<>();
 
   /// @param ofCore the random numbers of the core
-  NodeRun(SimulatedNode node, SplittableGenerator ofCore) {
+  NodeRun(SimulatedNode node, SplittableGenerator ofCore) throws IOException {
     this.node = node;
     this.id = node.id();
     this.world = node.world();
@@ -119,13 +122,19 @@ public final class NodeRun implements AutoCloseable {
     connections = new SimulatedConnections(node, this);
     served = new ObservedNode(node, this);
 
-    RaftConfig config = config();
-    LogStore log = world.injectedBug().store(node.openLog());
+    SimulatedOptions.Start start = node.options().nextStart(node.storage());
+    String cluster = start.given().cluster();
+    var options =
+        new NodeDirectory.Options(
+            cluster, id, node.directory().mayRejoin(), world.config().core().appliesAsync());
+    NodeDirectory directory = new NodeDirectory(node.storage(), options, checks.log());
+    LogStore log = world.injectedBug().store(node.openLog(directory));
+    RaftConfig config = config(start.voters(), DataDirectory.identity(node.storage()));
     EntryId saved = world.safety().disk(id).base();
     store = new ObservedStore(id, log, world.safety().disk(id), world.safety());
     node.recovered(store.hardState());
     store.showHardState(world.injectedBug()::recovered);
-    SnapshotStore snapshotStore = node.openSnapshots();
+    SnapshotStore snapshotStore = SnapshotStore.open(node.storage(), cluster);
     storage = new NodeStorage(store, snapshotStore, world.config().core().snapshotBytes());
 
     work = new TurnWork(id, config.limits().messageBytesMax());
@@ -141,10 +150,13 @@ public final class NodeRun implements AutoCloseable {
         .replyRule(
             (at, run) -> observed.passed(at, replies == null ? run.get() : replies.reply(at, run)));
     world.safety().recovered(id, loop.applier().applied(), saved);
-    node.commandLine().requireFit(loop.raft(), node.storage().toString());
+    start.given().requireFit(loop.raft(), node.storage().toString());
+    directory.recordStateMachine();
     turnCoverage = new TurnCoverage(world.coverage());
     invariants = new NodeInvariants(loop.raft(), store, config.limits());
-    services = new SimulatedServices(node, this, replies == null ? observed.keys() : null);
+    services =
+        new SimulatedServices(
+            node, this, start.running(), replies == null ? observed.keys() : null);
     peering().known().connect(connections);
     assembled.begin();
     assembled.startTicksAt(1_000 * (node.clock().micros() - random.nextLong(node.tickMicros())));
@@ -202,20 +214,18 @@ public final class NodeRun implements AutoCloseable {
     disturbances++;
   }
 
-  private RaftConfig config() {
+  private RaftConfig config(List<NodeId> voters, DataDirectory.Identity identity) {
     int electionTicks = world.config().core().electionTicks();
     return new RaftConfig(
         id,
-        node.incarnation(),
-        world.voters().contains(id)
-            ? List.copyOf(node.commandLine().members().keySet())
-            : List.of(),
+        identity.incarnation(),
+        voters,
         electionTicks,
         1 + electionTicks / 8,
         world.config().core().features(),
         world.config().core().limits(),
         node.formats(),
-        null,
+        NodeDirectory.restored(identity.origin(), node.clock().wallNanos()),
         node.directory().mayRejoin());
   }
 
@@ -349,7 +359,8 @@ public final class NodeRun implements AutoCloseable {
       checks.crashed();
       throw e;
     }
-    node.saveAccess(served.hasCaughtUpOnce() ? served.access() : node.accessCopy());
+    invariants.checkReadiness(served.lifecycle(), world.safety().members());
+    node.saveAccess(served.lifecycle().hasCaughtUp() ? served.access() : node.accessCopy());
     if (more) {
       planTurn();
     }

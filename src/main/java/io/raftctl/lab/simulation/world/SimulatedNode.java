@@ -1,6 +1,7 @@
 package io.raftctl.lab.simulation.world;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.RequestId;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.lab.simulation.config.FaultConfig;
@@ -25,21 +26,16 @@ import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.peers.PeerSettings;
+import io.raftctl.service.lifecycle.NodeDirectory;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.RequestHeader;
-import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
-import io.raftctl.storage.snapshot.SnapshotStore;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -72,12 +68,7 @@ public final class SimulatedNode {
 
   private final DirectoryMistakes directory;
 
-  /// The nodes in `--peers`; null for the usual ones.
-  private @Nullable SortedMap<NodeId, Address> peers;
-
-  /// The addresses in `--join`. A running node sees their changes.
-  private final List<Address> join = new CopyOnWriteArrayList<>();
-
+  private final SimulatedOptions options;
   private long process;
   private final MachineFailure failure;
 
@@ -106,6 +97,7 @@ public final class SimulatedNode {
     this.clock = new MachineClock(world);
     this.address = world.firstAddress(id);
     this.directory = new DirectoryMistakes(this, world, id);
+    this.options = new SimulatedOptions(this, world, id);
     this.disk = world.config().disks().empty(id, random);
     this.trouble = new DiskTrouble(id, world, disk);
     long drawn = NodeIncarnation.draw(random);
@@ -130,16 +122,12 @@ public final class SimulatedNode {
     accessCopy = table;
   }
 
-  LogStore openLog() {
-    return DataDirectory.open(disk, CLUSTER, id, incarnation, logOptions(trouble::inBackground));
+  LogStore openLog(NodeDirectory opened) throws IOException {
+    return opened.open(incarnation, logOptions(trouble::inBackground));
   }
 
   private LogOptions logOptions(Executor background) {
     return new LogOptions(world.config().core().segmentBytes(), background);
-  }
-
-  SnapshotStore openSnapshots() {
-    return SnapshotStore.open(disk, CLUSTER);
   }
 
   public long incarnation() {
@@ -297,12 +285,14 @@ public final class SimulatedNode {
 
   /// Starts the node from its disk. It may crash during the start.
   public void start() {
-    if (run != null || directory.isOutdated() || failure == MachineFailure.NEVER_UP) {
+    if (run != null || failure == MachineFailure.NEVER_UP) {
       return;
     }
+    directory.starts();
     try {
       NodeRun started = new NodeRun(this, random.split());
       run = started;
+      directory.started();
       if (endDowntime != null) {
         endDowntime.accept(world.nowMicros());
         endDowntime = null;
@@ -315,11 +305,21 @@ public final class SimulatedNode {
       crash();
     } catch (StorageException e) {
       failed(e);
+    } catch (IOException e) {
+      failed(StorageException.failed(e));
+    } catch (ClusterException refusal) {
+      directory.refused(refusal);
     }
   }
 
   /// A disk error has ended the process, which restarts after a while.
   void failed(StorageException cause) {
+    if (directory.isDeleted()) {
+      world.note(id, id + " ends: " + cause.getMessage());
+      stop();
+      directory.empty();
+      return;
+    }
     if (!DiskTrouble.explains(cause)) {
       throw new Violation(
           "storage: node " + id + " refuses its own disk: " + cause.getMessage(), cause);
@@ -391,9 +391,15 @@ public final class SimulatedNode {
     }
   }
 
+  /// Installs the first release for the next start.
+  void downgrade() {
+    formats = FormatVersion.FIRST;
+  }
+
   /// Gives the stopped node another disk.
   void mount(SimulatedDisk other, long itsIncarnation) {
     accessCopy = AccessTable.EMPTY;
+    options.forgetStored();
     disk = other;
     trouble.replaced(disk);
     incarnation = itsIncarnation;
@@ -404,29 +410,8 @@ public final class SimulatedNode {
     return directory;
   }
 
-  void setPeers(SortedMap<NodeId, Address> others) {
-    peers = others;
-  }
-
-  public void joinThrough(List<Address> addresses) {
-    join.clear();
-    join.addAll(addresses);
-  }
-
-  /// The options with which the node starts.
-  PeerSettings commandLine() {
-    boolean isFounder = world.voters().contains(id);
-    SortedMap<NodeId, Address> members = new TreeMap<>();
-    if (isFounder) {
-      members.putAll(peers == null ? world.settings() : peers);
-    }
-    members.put(id, address);
-    return new PeerSettings(CLUSTER, id, members, isFounder ? List.of() : join, false);
-  }
-
-  /// The same, with the addresses that a founder gets when it has moved.
-  PeerSettings peerSettings() {
-    return new PeerSettings(CLUSTER, id, commandLine().members(), join, false);
+  public SimulatedOptions options() {
+    return options;
   }
 
   long nextProcess() {

@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.world;
 
-import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.lab.simulation.config.NodeConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
@@ -8,31 +7,27 @@ import io.raftctl.lab.simulation.invariants.BudgetUse;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
-import io.raftctl.node.Node;
-import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Passwords;
 import io.raftctl.service.AccessControl;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Identities;
-import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.AdminService;
+import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenService;
-import io.raftctl.service.admin.UserService;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
+import io.raftctl.service.lifecycle.AssembledServices;
+import io.raftctl.service.peers.PeerSettings;
 import io.raftctl.service.peers.Peering;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
@@ -43,8 +38,9 @@ import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -69,59 +65,70 @@ public final class SimulatedServices implements Background {
   /// Enough for a history with several packed blocks.
   private static final long HEAP_BYTES_TO_SCALE = 1 << 20;
 
+  /// The limits of `raftctl node`, which keeps no history beyond a fixed amount.
+  private static final StoreUpkeep.Limits WITHOUT_HISTORY = new StoreUpkeep.Limits(0, HEAP_BYTES);
+
   private final SimulatedNode node;
-  private final AccessControl access;
   private final NodeRun run;
   private final Budget budget = new Budget(MEMORY_BYTES);
-  private final CommandService commands;
-  private final UserService users;
-  private final SimulatedLeaderLink link;
-
-  /// Null if the state machine is an external program.
-  private final @Nullable StoreService store;
-
   private final BudgetUse budgetUse;
-  private final TokenService tokens;
+  private final SimulatedLeaderLink link;
   private final Peering peering;
+  private final AssembledServices assembled;
+  private final AccessControl access;
 
   /// @param keys null if the state machine is an external program
-  SimulatedServices(SimulatedNode node, NodeRun run, @Nullable KeyValueStore keys) {
+  SimulatedServices(
+      SimulatedNode node, NodeRun run, PeerSettings options, @Nullable KeyValueStore keys) {
     this.node = node;
     this.run = run;
-    Node served = run.served;
-    peering =
-        new Peering(
-            node.peerSettings(),
+    budgetUse = new BudgetUse(node.id(), budget);
+    link = new SimulatedLeaderLink(node.world(), node, run);
+    peering = new Peering(options, run.served, node.nextProcess(), node.formats(), this, this::log);
+    ServedNode served =
+        ServedNode.withoutPort(
+            options.cluster(), peering.known().members(), run.served, keys, peering::conflicts);
+    HealthService health =
+        new HealthService(
             served,
-            node.nextProcess(),
-            node.formats(),
-            this,
-            line -> node.world().note(node.id(), node.id() + ": " + line));
-    SortedMap<NodeId, Address> members = peering.known().members();
-    Admission admission =
-        new Admission(
-            served,
-            members,
-            keys,
+            _ -> CompletableFuture.completedFuture(Optional.empty()),
+            Long.MAX_VALUE,
+            List::of);
+    var settings =
+        new AssembledServices.Settings(
             RequestRules.OPERATIONS_MAX,
             CommandSize.DEFAULT_BYTES_MAX,
-            false);
-    LeaderForwarder leader = new LeaderForwarder(served, members, this);
-    link = new SimulatedLeaderLink(node.world(), node, run);
-    Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0, false);
+            false,
+            Logins.Lifetime.DEFAULT,
+            Passwords.COST_DEFAULT,
+            new Retention.Unlimited(),
+            PROGRESS_INTERVAL,
+            this::upkeep);
+    var environment =
+        new AssembledServices.Environment(link, link, this, node.world()::nextSession, this::log);
+    assembled = new AssembledServices(served, peering, health, settings, environment);
     access =
         new AccessControl(
-            identities,
+            assembled.identities(),
             new AccessControl.Port(true, false, true, false, name -> !name.nodes().isEmpty()));
-    budgetUse = new BudgetUse(node.id(), budget);
-    commands = new CommandService(served, admission, null, node.world()::nextSession);
-    store = keys == null ? null : new StoreService(keys, commands, leader, link, this);
-    AdminService admin =
-        new AdminService(ServedNode.withoutPort("", members, served, keys), link, this);
-    users =
-        new UserService(
-            commands, admin, leader, identities.logins(), Passwords.COST_DEFAULT, _ -> {});
-    tokens = new TokenService(admin.served(), commands, admin);
+  }
+
+  private StoreUpkeep.Limits upkeep() {
+    long heapBytes = node.world().config().core().isToScale() ? HEAP_BYTES_TO_SCALE : HEAP_BYTES;
+    return node.world().keepsHistory()
+        ? new StoreUpkeep.Limits(Long.MAX_VALUE, heapBytes)
+        : WITHOUT_HISTORY;
+  }
+
+  private void log(String line) {
+    if (line.startsWith(StoreUpkeep.COMPACTED)) {
+      node.world().coverage().reach(Mark.MEMORY_COMPACTED);
+    }
+    node.world().note(node.id(), node.id() + ": " + line);
+  }
+
+  public AssembledServices assembled() {
+    return assembled;
   }
 
   public BudgetUse budgetUse() {
@@ -133,33 +140,18 @@ public final class SimulatedServices implements Background {
   }
 
   public TokenService tokens() {
-    return tokens;
+    return assembled.tokens();
   }
 
   /// Starts the node's own work, such as ending expired leases.
   void begin() {
 
     peering.start(link, node.address());
+    assembled.start();
     var _ =
-        peering
+        assembled
             .expulsion()
             .thenAccept(reason -> run.plan(0, () -> node.directory().expelled(reason)));
-    if (store != null) {
-      store.start(new Retention.Unlimited(), PROGRESS_INTERVAL);
-      store.startRepairs(line -> node.world().note(node.id(), node.id() + ": " + line));
-    }
-    if (node.world().keepsHistory()) {
-      keepHistory();
-    }
-  }
-
-  public void keepHistory() {
-    store()
-        .startUpkeep(
-            new StoreUpkeep.Limits(
-                Long.MAX_VALUE,
-                node.world().config().core().isToScale() ? HEAP_BYTES_TO_SCALE : HEAP_BYTES),
-            _ -> node.world().coverage().reach(Mark.MEMORY_COMPACTED));
   }
 
   /// Finds the permissions of a client.
@@ -180,7 +172,7 @@ public final class SimulatedServices implements Background {
   }
 
   public CommandService commands() {
-    return commands;
+    return assembled.commands();
   }
 
   /// The reply to the command that `submit` sends. Any other answer fails the future.
@@ -192,32 +184,36 @@ public final class SimulatedServices implements Background {
           if (outcome instanceof Answer.Done done) {
             return done.reply();
           }
-          throw commands.problem(outcome);
+          throw commands().problem(outcome);
         });
   }
 
   /// Changes the users, through the leader.
   public CompletableFuture<Boolean> change(Caller caller, UserChange change) {
-    return users.change(
-        caller, () -> change, () -> true, to -> link.send(to, (at, it) -> at.change(it, change)));
+    return assembled
+        .users()
+        .change(
+            caller,
+            () -> change,
+            () -> true,
+            to -> link.send(to, (at, it) -> at.change(it, change)));
   }
 
   /// Takes the request of a node that joins or has moved.
   public CompletableFuture<?> register(
       MemberRequest request, long incarnation, boolean isPassedOn) {
 
-    MemberService members =
-        new MemberService(
-            "", run.served, peering.known().members(), link, peering.admission()::introduced, this);
+    MemberService members = assembled.members();
+    String cluster = assembled.admin().served().cluster();
     return start(
         () ->
             members
-                .changeThroughAnyNode("", request, incarnation, isPassedOn, Cancellation.NEVER)
+                .changeThroughAnyNode(cluster, request, incarnation, isPassedOn, Cancellation.NEVER)
                 .thenRun(() -> {}));
   }
 
   public StoreService store() {
-    return Objects.requireNonNull(store, "an external program has no store");
+    return Objects.requireNonNull(assembled.store(), "an external program has no store");
   }
 
   /// The account of a new connection.

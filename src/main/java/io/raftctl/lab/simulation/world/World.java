@@ -457,10 +457,7 @@ public final class World {
   }
 
   public void keepHistory() {
-    if (!keepsHistory) {
-      keepsHistory = true;
-      runs().forEach(run -> run.services().keepHistory());
-    }
+    keepsHistory = true;
   }
 
   public void useStore() {

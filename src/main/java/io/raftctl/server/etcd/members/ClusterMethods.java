@@ -40,7 +40,7 @@ import java.util.function.Function;
 /// Replies have the header of the node that was asked: `etcdctl` waits until that node lists a new
 /// member.
 public final class ClusterMethods {
-  /// Shorter than the time limit of `etcdctl`, so that it shows why a learner is not promoted.
+  /// Shorter than the time limit of `etcdctl`, so that it shows why a change has failed.
   private static final Duration CHANGE_MAX = Duration.ofSeconds(4);
 
   private final ServedNode served;
@@ -110,7 +110,7 @@ public final class ClusterMethods {
               served.node().confirm(timeout, () -> done.complete(true), failed);
       var _ = Blocking.await(leader.read(caller, confirmation, null));
     }
-    attributes.refresh();
+    attributes.refresh(true);
     return MemberListResponse.newBuilder()
         .setHeader(ids.header(0))
         .addAllMembers(members())
@@ -172,10 +172,10 @@ public final class ClusterMethods {
             .start(
                 () -> {
                   try {
-                    // Before the change, because a leader that has removed itself has no time to
-                    // ask.
-                    attributes.refresh();
                     MemberRequest request = decode.apply(new MemberChange(served));
+                    // Before the change, because a leader that has removed itself has no time to
+                    // ask. A promotion waits for no silent learner, because kubeadm allows it 2 s.
+                    attributes.refresh(request.promote().isEmpty());
                     Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
                     switch (Blocking.await(
                         service.attempt(request, limit, caller.cancellation()))) {

@@ -58,7 +58,7 @@ public final class KnownAttributes {
         knowsAll && file.isWritten() ? INTERVAL : SHORT_INTERVAL,
         () -> {
           if (served.node().hasCaughtUp() && !hasOneAddress()) {
-            refresh();
+            refresh(true);
             reported.keySet().retainAll(served.members().keySet());
             file.write(new TreeMap<>(reported));
           }
@@ -66,15 +66,17 @@ public final class KnownAttributes {
         });
   }
 
-  /// Asks all members again. Unless [#hasOneAddress] is true, waits for members that have never
-  /// answered, because clients need their URLs. The others may take longer than this call.
-  void refresh() {
+  /// Asks all members again. Their answers may take longer than this call.
+  ///
+  /// @param waits whether to wait for members that have never answered, because a client needs
+  ///   their URLs. That is never necessary if [#hasOneAddress] is true
+  void refresh(boolean waits) {
     List<CompletableFuture<Void>> awaited = new ArrayList<>();
     for (NodeId node : served.members().keySet()) {
       if (!node.equals(served.id())) {
         CompletableFuture<Void> question =
             questions.compute(node, (_, last) -> last == null || last.isDone() ? ask(node) : last);
-        if (!reported.containsKey(node) && !hasOneAddress()) {
+        if (waits && !reported.containsKey(node) && !hasOneAddress()) {
           awaited.add(question);
         }
       }

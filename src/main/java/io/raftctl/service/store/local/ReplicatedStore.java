@@ -39,7 +39,7 @@ public final class ReplicatedStore implements NodeStore {
   /// The keys for clients that accept old ones. Null also until the node has caught up once,
   /// because they could be older than those that it has shown before its start.
   public @Nullable KeySpace staleKeys() {
-    return node.hasCaughtUpOnce() ? local.keySpace() : null;
+    return node.lifecycle().hasCaughtUp() ? local.keySpace() : null;
   }
 
   @Override

@@ -9,21 +9,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.world.MixedDirectories.Directory;
+import io.raftctl.lab.simulation.world.MixedDirectories.Origin;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.EntryId;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Soak;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Enumerates the data directories of three nodes, with and without snapshots and `--rejoin`, in
-/// each order of starts.
+/// Enumerates the data directories of three nodes, for each origin of their cluster, with and
+/// without snapshots and `--rejoin`, in each order of starts. A node that lacks `--rejoin` then
+/// starts a second time with it, as its refusal advises.
 @CpuBound
 class WrongDirectoriesTest {
   private static final List<List<Integer>> ORDERS =
@@ -40,38 +41,64 @@ class WrongDirectoriesTest {
 
   /// @param areApart whether each node has time to act before the next one starts
   private record Case(
+      Origin origin,
       List<Directory> directories,
       List<Integer> order,
       boolean areApart,
       boolean hasSnapshots,
       boolean rejoin) {
-    static final int COUNT = 6 * 6 * 6 * 6 * 8;
+    static final int COUNT = 4 * 6 * 6 * 6 * 6 * 8;
 
     static Case of(int number) {
+      Origin[] origins = Origin.values();
       Directory[] all = Directory.values();
       int digits = number / 8;
       return new Case(
+          origins[digits / 1296],
           List.of(all[digits % 6], all[digits / 6 % 6], all[digits / 36 % 6]),
-          ORDERS.get(digits / 216),
+          ORDERS.get(digits / 216 % 6),
           (number & 1) != 0,
           (number & 2) != 0,
           (number & 4) != 0);
     }
 
-    /// Whether two empty nodes run for a while without a peer that has data.
+    /// Whether enough empty nodes to found a cluster run for a while without a peer that has data.
     boolean letsEmptyNodesFound() {
-      return order.stream()
-          .limit(areApart ? 2 : 3)
-          .map(directories::get)
-          .noneMatch(
-              EnumSet.of(Directory.INTACT, Directory.OLD_COPY, Directory.OTHER_CLUSTER)::contains);
+      if (origin == Origin.GROWN) {
+        return directories.getFirst() == Directory.EMPTY
+            && directories.stream().noneMatch(Directory::hasClusterData);
+      }
+      return Collections.frequency(directories, Directory.EMPTY) > 1
+          && order.stream()
+              .limit(areApart ? 2 : 3)
+              .map(directories::get)
+              .noneMatch(Directory::hasClusterData);
+    }
+
+    /// Whether it depends on chance which history a node without data gets. A simulated node can
+    /// have only one, so [LifecycleSimulationTest] has these cases.
+    boolean hasOpenHistory() {
+      if (origin != Origin.GROWN) {
+        return false;
+      }
+      if (directories.getFirst() == Directory.RAN_ALONE) {
+        return rejoin || directories.contains(Directory.EMPTY);
+      }
+      boolean foundsBeforeAnyCall =
+          directories.getFirst() == Directory.EMPTY
+              && areApart
+              && order.stream()
+                  .takeWhile(place -> place != 0)
+                  .map(directories::get)
+                  .noneMatch(Directory::hasClusterData);
+      return foundsBeforeAnyCall && !letsEmptyNodesFound();
     }
   }
 
   @Test
   @LongRun
   void sampleOfTheCombinationsIsSafe() {
-    runEvery(29);
+    runEvery(101);
   }
 
   @Test
@@ -91,8 +118,12 @@ class WrongDirectoriesTest {
   }
 
   private static void run(long seed, Case tried) {
+    if (tried.hasOpenHistory()) {
+      return;
+    }
     MixedDirectories cluster =
-        new MixedDirectories(seed, tried.directories, tried.hasSnapshots, tried.rejoin);
+        new MixedDirectories(
+            seed, tried.origin, tried.directories, tried.hasSnapshots, tried.rejoin);
     try {
       for (int place : tried.order) {
         cluster.start(place);
@@ -122,25 +153,52 @@ class WrongDirectoriesTest {
             assertThat(value)
                 .isEqualTo(cluster.count(Directory.OTHER_CLUSTER) > 1 ? "foreign" : null);
         case EMPTY -> checkEmpty(cluster, tried, machine, value);
-        case OTHER_MEMBER, RAN_ALONE -> assertThat(machine.running()).isFalse();
+        case OTHER_MEMBER -> assertThat(machine.running()).isFalse();
+        case RAN_ALONE -> checkRanAlone(cluster, tried, place);
       }
     }
     if (hasMajority) {
       assertThat(submit(cluster.ours.anyLeader().orElseThrow(), "put a 1"))
           .isInstanceOf(Answer.Done.class);
     }
+    if (hasMajority && !tried.rejoin && tried.directories.contains(Directory.EMPTY)) {
+      startAgainWithRejoin(
+          cluster.machines.get(tried.directories.indexOf(Directory.EMPTY)), tried.areApart);
+    }
+  }
+
+  private static void startAgainWithRejoin(SimulatedNode refused, boolean usesEtcdCommand) {
+    refused.stop();
+    refused.directory().allowRejoin();
+    if (usesEtcdCommand) {
+      refused.options().useEtcdCommand();
+    }
+    refused.start();
+    await(refused.world(), () -> !refused.lostDisk());
+    assertThat(read(refused)).isEqualTo("ours");
+  }
+
+  /// A cluster of one runs on, unless both other members of one cluster claim its node.
+  private static void checkRanAlone(MixedDirectories cluster, Case tried, int place) {
+    List<Directory> others = tried.directories.subList(1, 3);
+    boolean isClaimed =
+        others.stream().allMatch(Directory::hasClusterData)
+            && cluster.count(Directory.OTHER_CLUSTER) != 1;
+    assertThat(cluster.machines.get(place).running())
+        .isEqualTo(cluster.isAlone(place) && !isClaimed);
   }
 
   private static void checkEmpty(
       MixedDirectories cluster, Case tried, SimulatedNode machine, @Nullable String value) {
-    if (cluster.count(Directory.EMPTY) > 1) {
-      assertThat(machine.members().identity().isFounded()).isEqualTo(tried.letsEmptyNodesFound());
-      assertThat(value).isNotIn("old", "ours", "foreign", "alone");
+    if (tried.letsEmptyNodesFound()) {
+      assertThat(machine.members().identity().isFounded()).isTrue();
+      assertThat(value).isNotNull().isNotIn("old", "ours", "foreign", "alone");
     } else if (tried.rejoin && machine.world().anyLeader().isPresent()) {
       assertThat(value).isEqualTo(machine.world() == cluster.ours ? "ours" : "foreign");
       assertThat(machine.members().voters()).hasSize(3);
     } else {
-      assertThat(machine.raft().last()).isEqualTo(EntryId.NONE);
+      assertThat(value).isNull();
+      assertThat(machine.world().safety().disk(machine.id()).last()).isEqualTo(EntryId.NONE);
     }
   }
 
@@ -148,7 +206,8 @@ class WrongDirectoriesTest {
   @ValueSource(booleans = {false, true})
   void followerThatIsRolledBackUnderItsLeaderEndsAndCanRejoin(boolean hasSnapshots) {
     MixedDirectories cluster =
-        new MixedDirectories(1, Collections.nCopies(3, Directory.INTACT), hasSnapshots, false);
+        new MixedDirectories(
+            1, Origin.FOUNDED, Collections.nCopies(3, Directory.INTACT), hasSnapshots, false);
     World world = cluster.ours;
     cluster.machines.forEach(SimulatedNode::start);
     world.pass(PAUSE);
@@ -175,7 +234,7 @@ class WrongDirectoriesTest {
     for (int run = 0; run < 3 * 3 * 20; run++) {
       World world =
           new World(
-              run / 60, MixedDirectories.config(false), RunObservers.none(), InjectedBug.NONE);
+              run / 60, MixedDirectories.config(3, false), RunObservers.none(), InjectedBug.NONE);
       world.machines().forEach(SimulatedNode::upgrade);
       world.machines().stream().limit(run < 60 ? 2 : 3).forEach(SimulatedNode::start);
       SimulatedNode victim = world.machines().get(run % 3);
