@@ -3,6 +3,7 @@ package io.raftctl.lab.repl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
@@ -42,6 +43,14 @@ class LostClusterEndToEndTest {
         .forEach(ProcessHandle::destroyForcibly);
   }
 
+  /// A node that runs would end by itself, soon after its directory is gone.
+  private void pauseNodes() throws Exception {
+    for (NodeDescription node : running.nodes()) {
+      String pid = String.valueOf(node.process().running().orElseThrow().pid());
+      assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + pid).start().waitFor()).isZero();
+    }
+  }
+
   private void assertStops(String nameOrDirectory) throws Exception {
     assertThat(raftctl.run("local-cluster", "stop", nameOrDirectory))
         .isEqualTo(new ProcessRun(0, "stopped lost\n", ""));
@@ -63,6 +72,7 @@ class LostClusterEndToEndTest {
   @Test
   @LongRun
   void movedDirectoryMayReturn() throws Exception {
+    pauseNodes();
     Path place = raftctl.directory("lost");
     Files.move(place, folder.resolve("away"));
     assertThat(list()).contains("lost", folder.resolve("away").toString());
@@ -78,6 +88,7 @@ class LostClusterEndToEndTest {
   @LongRun
   void renamedDirectoryKeepsItsData() throws Exception {
     raftctl.script("put k v\n", "local-cluster", "attach").assertExit(0);
+    pauseNodes();
     Files.move(raftctl.directory("lost"), raftctl.directory("found"));
     assertStops(raftctl.directory("found").toString());
 
@@ -90,7 +101,17 @@ class LostClusterEndToEndTest {
 
   @Test
   @LongRun
+  void nodesEndWithoutTheirDirectory() throws Exception {
+    remove(raftctl.directory("lost"));
+
+    RaftctlProcess.awaitNoProcess(running);
+    assertThat(list()).doesNotContain("lost");
+  }
+
+  @Test
+  @LongRun
   void clusterStopsWithoutItsDirectory() throws Exception {
+    pauseNodes();
     remove(raftctl.directory("lost"));
     assertThat(list()).contains("lost", "detached");
     ProcessRun attach = raftctl.run("local-cluster", "attach", "lost");
@@ -115,6 +136,7 @@ class LostClusterEndToEndTest {
     Files.move(raftctl.directory("lost"), raftctl.directory("found"));
     raftctl.run("local-cluster", "--detach", "--name", "found").assertExit(0);
     running = raftctl.description("found");
+    pauseNodes();
     remove(raftctl.directory("found"));
 
     assertThat(raftctl.run("local-cluster", "stop", "found"))
@@ -137,6 +159,7 @@ class LostClusterEndToEndTest {
     assertThat(raftctl.directory("lost")).doesNotExist();
 
     startDetached();
+    pauseNodes();
     remove(folder.resolve("state"));
     remove(raftctl.directory("lost"));
     assertStops(raftctl.directory("lost").toString());
