@@ -116,6 +116,11 @@ public final class CommandEnvelope {
     }
   }
 
+  /// The session in the id of the request, without a copy of the command.
+  static long session(byte[] data) {
+    return ByteBuffer.wrap(data).getLong(data[0] == PLAIN_VERSION ? 1 : 2);
+  }
+
   /// Whether an entry changes tokens.
   ///
   /// @param start the beginning of its data

@@ -175,7 +175,7 @@ public final class InlineApplier implements Applier {
   private boolean prepare(Entry entry, SessionCommand command) {
     return machine.prepare(command)
         || (command instanceof SessionCommand.Plain
-            && !pending.awaits(entry.index())
+            && !pending.awaits(entry)
             && Objects.requireNonNull(machine.store()).dropUnreadableReply()
             && machine.prepare(command));
   }

@@ -204,7 +204,7 @@ public class Node {
               + " and a new leader could be elected during a lease",
           "use a linearizable read");
     }
-    if (!(request instanceof NodeRequest.Submit(SessionCommand command))) {
+    if (!(request instanceof NodeRequest.Submit(SessionCommand command, _))) {
       return null;
     }
     NodeStatus now = status;

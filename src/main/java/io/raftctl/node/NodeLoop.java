@@ -152,7 +152,7 @@ public final class NodeLoop {
     List<Input> kept = new ArrayList<>();
     for (Input input : inputs) {
       if (input instanceof Input.Propose proposal && memory.frees(proposal)) {
-        kept.add(new Input.Propose(proposal.ticket(), proposal.data(), true));
+        kept.add(new Input.Propose(proposal.ticket(), proposal.data(), proposal.term(), true));
       } else if (input instanceof Input.Propose proposal && isCleaning) {
         pending.settle(proposal.ticket(), new Answer.Unavailable("the node is freeing disk space"));
       } else {

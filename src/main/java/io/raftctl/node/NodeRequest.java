@@ -1,6 +1,7 @@
 package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -12,7 +13,13 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public sealed interface NodeRequest {
   /// Proposes a command, a cancellation or a change of access.
-  record Submit(SessionCommand command) implements NodeRequest {}
+  ///
+  /// @param term as in [Input.Propose]
+  record Submit(SessionCommand command, long term) implements NodeRequest {
+    public Submit(SessionCommand command) {
+      this(command, Input.Propose.ANY_TERM);
+    }
+  }
 
   /// Transfers the leadership, if this node leads. [Answer.Done#reply] names the new leader.
   ///

@@ -43,6 +43,8 @@ public final class PendingRequests implements WaitingClients {
   private final AtomicLong lastTicket = new AtomicLong();
   private final ConcurrentHashMap<Long, Request> requests = new ConcurrentHashMap<>();
 
+  private final ForwardedWrites forwarded = new ForwardedWrites();
+
   /// Proposals by index that are in the log and have no outcome yet.
   private SequencedMap<Long, Placed> placed = new LinkedHashMap<>();
 
@@ -60,6 +62,11 @@ public final class PendingRequests implements WaitingClients {
   /// The entry to which the program has given no reply for a while; 0 if there is none. Owned by
   /// the loop.
   private long unanswered;
+
+  /// Any thread may call.
+  public ForwardedWrites forwarded() {
+    return forwarded;
+  }
 
   /// How many ticks have passed.
   long ticks() {
@@ -88,7 +95,8 @@ public final class PendingRequests implements WaitingClients {
         ticket,
         new Request(done, request instanceof Query it ? it : null, tick + ticks, cancellation));
     return switch (request) {
-      case NodeRequest.Submit it -> new Input.Propose(ticket, CommandEnvelope.encode(it.command()));
+      case NodeRequest.Submit it ->
+          new Input.Propose(ticket, CommandEnvelope.encode(it.command()), it.term(), false);
       case NodeRequest.Transfer it -> new Input.Transfer(ticket, it.target());
       case NodeRequest.ChangeMembers it ->
           new Input.ChangeMembers(ticket, it.before(), it.change());
@@ -127,13 +135,13 @@ public final class PendingRequests implements WaitingClients {
   }
 
   @Override
-  public boolean awaits(long index) {
-    for (Placed at = placed.get(index); at != null; at = at.older) {
+  public boolean awaits(Entry entry) {
+    for (Placed at = placed.get(entry.index()); at != null; at = at.older) {
       if (requests.containsKey(at.ticket)) {
         return true;
       }
     }
-    return false;
+    return forwarded.awaits(entry);
   }
 
   void accepted(Effects.Accepted accepted) {
@@ -234,6 +242,7 @@ public final class PendingRequests implements WaitingClients {
 
   @Override
   public void applied(Entry entry, Answer outcome) {
+    forwarded.applied(entry, outcome);
     for (Placed at = placed.remove(entry.index()); at != null; at = at.older) {
       settle(
           at.ticket,
@@ -247,6 +256,7 @@ public final class PendingRequests implements WaitingClients {
   /// The outcome of the skipped commands is unknown here.
   @Override
   public void skippedTo(long index) {
+    forwarded.skipped();
     SequencedMap<Long, Placed> skipped = new LinkedHashMap<>(placed);
     skipped.keySet().removeIf(at -> at > index);
     placed.keySet().removeIf(at -> at <= index);

@@ -21,7 +21,7 @@ interface WaitingClients {
   void settle(long ticket, Answer outcome);
 
   /// Whether a client of this node may get the reply of this entry.
-  default boolean awaits(long index) {
+  default boolean awaits(Entry entry) {
     return true;
   }
 }

@@ -48,10 +48,13 @@ public sealed interface Input {
   ///
   /// @param ticket names the proposal in [Effects#accepted()] and [Effects#refused()]
   /// @param data the entry's data; not changed afterwards
+  /// @param term the only term in which it may enter the log, or [#ANY_TERM]
   /// @param freesSpace whether it may enter the log while disks are full
-  record Propose(long ticket, byte[] data, boolean freesSpace) implements Request {
+  record Propose(long ticket, byte[] data, long term, boolean freesSpace) implements Request {
+    public static final long ANY_TERM = 0;
+
     public Propose(long ticket, byte[] data) {
-      this(ticket, data, false);
+      this(ticket, data, ANY_TERM, false);
     }
   }
 

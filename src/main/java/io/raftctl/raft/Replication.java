@@ -26,6 +26,10 @@ final class Replication {
       state.out.refused(proposal.ticket(), Effects.Reason.NOT_LEADER, state.leader());
       return;
     }
+    if (proposal.term() != Input.Propose.ANY_TERM && proposal.term() != state.term) {
+      state.out.refused(proposal.ticket(), Effects.Reason.NOT_LEADER, state.id());
+      return;
+    }
     if (leader.transferring != null) {
       state.out.refused(proposal.ticket(), Effects.Reason.TRANSFERRING, state.id());
       return;

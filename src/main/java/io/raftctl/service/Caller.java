@@ -4,6 +4,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Cancellation;
+import io.raftctl.node.ForwardTag;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param permissionCheck gives the permissions at a later time
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
+/// @param tag what the node that forwards the write has attached to it, or null
 /// @param memory the part of the node's budget that the request may use
 /// @param cancellation whether the client has given up
 public record Caller(
@@ -26,6 +28,7 @@ public record Caller(
     PermissionCheck permissionCheck,
     RequestLog log,
     @Nullable RequestId writeId,
+    @Nullable ForwardTag tag,
     Duration timeout,
     RequestMemory memory,
     Cancellation cancellation) {
@@ -44,6 +47,7 @@ public record Caller(
         permissionCheck,
         RequestLog.NONE,
         null,
+        null,
         api.timeout(),
         RequestMemory.UNLIMITED,
         Cancellation.NEVER);
@@ -51,16 +55,17 @@ public record Caller(
 
   public Caller withLog(RequestLog named) {
     return new Caller(
-        api, permissions, permissionCheck, named, writeId, timeout, memory, cancellation);
+        api, permissions, permissionCheck, named, writeId, tag, timeout, memory, cancellation);
   }
 
   public Caller withMemory(RequestMemory limited) {
     return new Caller(
-        api, permissions, permissionCheck, log, writeId, timeout, limited, cancellation);
+        api, permissions, permissionCheck, log, writeId, tag, timeout, limited, cancellation);
   }
 
   public Caller withCancellation(Cancellation ofClient) {
-    return new Caller(api, permissions, permissionCheck, log, writeId, timeout, memory, ofClient);
+    return new Caller(
+        api, permissions, permissionCheck, log, writeId, tag, timeout, memory, ofClient);
   }
 
   /// A request calls this before it takes effect or shows keys, because its keys were compared with
@@ -140,11 +145,18 @@ public record Caller(
   }
 
   public Caller withWriteId(@Nullable RequestId id) {
-    return new Caller(api, permissions, permissionCheck, log, id, timeout, memory, cancellation);
+    return new Caller(
+        api, permissions, permissionCheck, log, id, tag, timeout, memory, cancellation);
+  }
+
+  public Caller withTag(@Nullable ForwardTag given) {
+    return new Caller(
+        api, permissions, permissionCheck, log, writeId, given, timeout, memory, cancellation);
   }
 
   public Caller withTimeout(Duration limit) {
-    return new Caller(api, permissions, permissionCheck, log, writeId, limit, memory, cancellation);
+    return new Caller(
+        api, permissions, permissionCheck, log, writeId, tag, limit, memory, cancellation);
   }
 
   /// This caller as a node that passes on the request of another client.
@@ -159,6 +171,6 @@ public record Caller(
   }
 
   private Caller with(ClientApi way, Permissions granted, PermissionCheck later) {
-    return new Caller(way, granted, later, log, writeId, timeout, memory, cancellation);
+    return new Caller(way, granted, later, log, writeId, tag, timeout, memory, cancellation);
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.service;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
+import io.raftctl.node.ForwardTag;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.snapshot.AppliedState;
@@ -183,12 +184,19 @@ public final class CommandService {
     } else if (exceeds) {
       done.accept(new Answer.Unavailable("the quota has no room for the command", true));
     } else {
-      SessionCommand proposed =
-          header == null
-              ? new SessionCommand.Plain(newId(), command)
-              : new SessionCommand.Once(header, command);
-      node.request(new NodeRequest.Submit(proposed), timeout, caller.cancellation(), done);
+      node.request(proposal(caller.tag(), header, command), timeout, caller.cancellation(), done);
     }
+  }
+
+  private NodeRequest proposal(
+      @Nullable ForwardTag tag, @Nullable RequestHeader header, byte[] command) {
+    if (header != null) {
+      return new NodeRequest.Submit(new SessionCommand.Once(header, command));
+    }
+    return tag == null
+        ? new NodeRequest.Submit(new SessionCommand.Plain(newId(), command))
+        : new NodeRequest.Submit(
+            new SessionCommand.Plain(new RequestId(tag.session(), 1), command), tag.term());
   }
 
   /// Only a leader decides about room, because the keys of other nodes may be out of date.

@@ -25,6 +25,7 @@ record Check(String name, List<String> tests, long seeds) {
   private static final int LIFECYCLE_FIRST = 90;
 
   private static final int LIFECYCLE_LAST = 97;
+  private static final int FORWARDED_TWICE = 98;
 
   private static final String RAFT = "io/raftctl/raft";
   private static final String STORAGE = "io/raftctl/storage";
@@ -49,6 +50,13 @@ record Check(String name, List<String> tests, long seeds) {
       all.addFirst(
           new Check(
               SCRIPTED, List.of("io.raftctl.lab.simulation.world.LifecycleSimulationTest"), 0));
+    }
+    if (mutant.bug() == FORWARDED_TWICE) {
+      all.addFirst(
+          new Check(
+              SCRIPTED,
+              List.of("io.raftctl.lab.simulation.world.ForwardedWritesSimulationTest"),
+              0));
     }
     SortedSet<String> layers = new TreeSet<>();
     mutant.edits().forEach(edit -> layers.add(layer(edit.file())));

@@ -137,7 +137,7 @@ public final class EchoNode extends Node implements AutoCloseable {
       Consumer<? super Answer> done) {
     EntryId last = new EntryId(1, commitIndex());
     switch (request) {
-      case NodeRequest.Submit(SessionCommand command) -> {
+      case NodeRequest.Submit(SessionCommand command, _) -> {
         beforeSubmit.run();
         answer(append(CommandEnvelope.encode(command)).id(), bytes(command), done);
       }

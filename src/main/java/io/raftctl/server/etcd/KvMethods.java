@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.node.ForwardTag;
 import io.raftctl.proto.etcd.CompactionRequest;
 import io.raftctl.proto.etcd.CompactionResponse;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
@@ -136,9 +137,14 @@ public final class KvMethods {
     }
     Caller withoutId = caller.withWriteId(null);
     List<CompletableFuture<PutOutcome>> outcomes = new ArrayList<>(puts.size());
-    for (PutRequest put : puts) {
-      outcomes.add(
-          store.execute(withoutId, StoreRequests.put(put), Result.Put.class).handle(this::outcome));
+    for (int position = 0; position < puts.size(); position++) {
+      Caller client =
+          withoutId.withTag(
+              position < batch.getSessionsCount()
+                  ? new ForwardTag(batch.getSessions(position), batch.getTerm())
+                  : null);
+      Request.Put put = StoreRequests.put(puts.get(position));
+      outcomes.add(store.execute(client, put, Result.Put.class).handle(this::outcome));
     }
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
         .thenApply(

@@ -3,10 +3,12 @@ package io.raftctl.server.etcd;
 import io.grpc.Status;
 import io.raftctl.api.EtcdError;
 import io.raftctl.node.Cancellation;
+import io.raftctl.node.ForwardTag;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.PutOutcome;
+import io.raftctl.raft.Input;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
@@ -48,7 +50,7 @@ final class PutBatches {
 
   // Only the thread `io` uses the fields below.
 
-  /// The next batch. All its puts are for the same leader, and of the same user.
+  /// The next batch. All its puts are for the same leader and term, and of the same user.
   private List<Put> waiting = new ArrayList<>();
 
   private int underWay;
@@ -97,7 +99,12 @@ final class PutBatches {
 
   private static boolean travelTogether(Forwarding one, Forwarding other) {
     return one.leader().equals(other.leader())
+        && term(one) == term(other)
         && Objects.equals(one.caller().permissions().user(), other.caller().permissions().user());
+  }
+
+  private static long term(Forwarding to) {
+    return to.caller().tag() instanceof ForwardTag(_, long term) ? term : Input.Propose.ANY_TERM;
   }
 
   /// Sends the batch with this number, unless it is sent already or empty.
@@ -113,7 +120,12 @@ final class PutBatches {
     }
     underWay += batch.size();
     PutBatch.Builder puts = PutBatch.newBuilder();
-    batch.forEach(put -> puts.addPuts(put.request));
+    for (Put put : batch) {
+      puts.addPuts(put.request);
+      if (put.to.caller().tag() instanceof ForwardTag(long session, long term)) {
+        puts.addSessions(session).setTerm(term);
+      }
+    }
     Forwarding longest =
         Collections.max(batch, Comparator.comparing(put -> put.to.caller().timeout())).to;
     Cancellation ofAll = new Cancellation();

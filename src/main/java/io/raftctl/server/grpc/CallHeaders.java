@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.raftctl.api.RequestId;
+import io.raftctl.node.ForwardTag;
 import io.raftctl.node.Node;
 import io.raftctl.proto.v1.HistoryIdentity;
 import io.raftctl.raft.members.ClusterIdentity;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// | `raftctl-session` | any text that no other client uses, for the id of a write |
 /// | `raftctl-seq` | the number of the write in its session, from 1 |
 /// | `raftctl-passed-on` | another node has passed the call on |
+/// | `raftctl-tag-bin` | the [ForwardTag] of a write that was passed on |
 /// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
 /// | `raftctl-user-bin` | the user of that client; empty if it has none |
 /// | `raftctl-history-bin` | the [ClusterIdentity] of the calling node |
@@ -54,6 +56,10 @@ public final class CallHeaders {
 
   private static final Metadata.Key<byte[]> HISTORY =
       Metadata.Key.of("raftctl-history-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private static final Metadata.Key<byte[]> TAG =
+      Metadata.Key.of("raftctl-tag-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final int TAG_BYTES = 16;
 
   private CallHeaders() {}
 
@@ -102,7 +108,19 @@ public final class CallHeaders {
       return caller;
     }
     byte[] prefix = headers.get(PREFIX);
-    return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8));
+    return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8)).withTag(tag(headers));
+  }
+
+  private static @Nullable ForwardTag tag(Metadata headers) {
+    byte[] tag = headers.get(TAG);
+    if (tag == null) {
+      return null;
+    }
+    if (tag.length != TAG_BYTES) {
+      throw RequestException.invalid("the header " + TAG.name() + " is invalid");
+    }
+    ByteBuffer fields = ByteBuffer.wrap(tag);
+    return new ForwardTag(fields.getLong(), fields.getLong());
   }
 
   /// The cluster of the calling node; [ClusterIdentity#NONE] for a client.
@@ -137,6 +155,9 @@ public final class CallHeaders {
     }
     headers.put(FORWARDED, "1");
     headers.put(PREFIX, client.permissions().prefix().getBytes(UTF_8));
+    if (client.tag() instanceof ForwardTag(long session, long term)) {
+      headers.put(TAG, ByteBuffer.allocate(TAG_BYTES).putLong(session).putLong(term).array());
+    }
     RequestId id = client.writeId();
     if (id != null) {
       headers.put(SESSION, HexFormat.of().toHexDigits(id.session()));

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -58,6 +59,7 @@ public final class StoreService {
   private final CommandService commands;
   private final LeaderForwarder leader;
   private final LeaderLink link;
+  private final WriteForwarder writes;
   private final Background background;
   private final Executor briefly;
   private final Executor atLength;
@@ -77,6 +79,7 @@ public final class StoreService {
     this.commands = commands;
     this.leader = leader;
     this.link = link;
+    this.writes = new WriteForwarder(commands, link, background);
     this.background = background;
     this.briefly = task -> background.brieflyAfter(Duration.ZERO, task);
     this.atLength = background::soon;
@@ -332,6 +335,8 @@ public final class StoreService {
 
   private <R extends Result> CompletableFuture<R> write(
       Caller caller, Request request, byte[] command, Class<R> type) {
+    BiConsumer<Reply, CompletableFuture<R>> applied =
+        (reply, result) -> executorFor(request).execute(() -> finish(request, reply, type, result));
     return leader.write(
         caller,
         (timeout, result, failed) -> {
@@ -346,13 +351,13 @@ public final class StoreService {
               timeout,
               outcome -> {
                 if (outcome instanceof Answer.Done(_, Reply reply)) {
-                  executorFor(request).execute(() -> finish(request, reply, type, result));
+                  applied.accept(reply, result);
                 } else {
                   failed.accept(outcome);
                 }
               });
         },
-        to -> link.execute(to, request).thenApply(type::cast));
+        to -> writes.send(to, request, type, applied));
   }
 
   /// @param reply that of an earlier request if it had the same id. It may then have any type

@@ -30,7 +30,7 @@ final class ObservedNode extends Node {
     HarmFinder harms = bug.harms();
     NodeRequest sent = request;
     Consumer<? super Answer> client = done;
-    if (request instanceof NodeRequest.Submit(SessionCommand command)) {
+    if (request instanceof NodeRequest.Submit(SessionCommand command, _)) {
       sent = new NodeRequest.Submit(bug.proposed(command, run.loop.raft()));
       client = harms == null ? done : harms.ofWrite(command.id(), done);
     } else if (request instanceof NodeRequest.Read(byte[] query, Consistency wanted, var delayed)) {

@@ -391,9 +391,9 @@ public final class SimulatedNode {
     }
   }
 
-  /// Installs the first release for the next start.
-  void downgrade() {
-    formats = FormatVersion.FIRST;
+  /// Installs the release with these formats for the next start.
+  void install(int version) {
+    formats = version;
   }
 
   /// Gives the stopped node another disk.

@@ -7,6 +7,7 @@ import io.raftctl.lab.simulation.invariants.BudgetUse;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Passwords;
 import io.raftctl.service.AccessControl;
@@ -163,7 +164,8 @@ public final class SimulatedServices implements Background {
         .withTimeout(choices.timeout())
         .withMemory(choices.memory())
         .withCancellation(choices.cancellation())
-        .withWriteId(choices.writeId());
+        .withWriteId(choices.writeId())
+        .withTag(node.formats() < FormatVersion.RELEASE_0_7 ? null : choices.tag());
   }
 
   /// A client with all permissions.

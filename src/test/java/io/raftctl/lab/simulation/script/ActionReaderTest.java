@@ -27,7 +27,7 @@ class ActionReaderTest {
   @LongRun
   void textOfAnActionIsParsedBack() {
     Set<String> verbs = new HashSet<>();
-    for (long seed = 1; seed <= 12 && !verbs.containsAll(ActionReader.VERBS); seed++) {
+    for (long seed = 1; seed <= 40 && !verbs.containsAll(ActionReader.VERBS); seed++) {
       RunOptions all = new RunOptions(5, EnumSet.allOf(NamedFault.class));
       for (RunOptions choice : List.of(RunOptions.NONE, all)) {
         for (Script.Moment moment : PlayedSeed.of(seed, choice).script().moments()) {

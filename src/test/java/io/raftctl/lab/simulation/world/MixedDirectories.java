@@ -15,6 +15,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.offline.Survivor;
@@ -125,9 +126,8 @@ final class MixedDirectories {
     WorldConfig config =
         config(origin == Origin.GROWN ? 1 : 3, hasSnapshots && origin != Origin.RESTORED);
     World world = new World(seed, config, RunObservers.none(), InjectedBug.NONE);
-    world
-        .machines()
-        .forEach(origin == Origin.UPGRADED ? SimulatedNode::downgrade : SimulatedNode::upgrade);
+    int formats = origin == Origin.UPGRADED ? FormatVersion.FIRST : FormatVersion.NEWEST;
+    world.machines().forEach(node -> node.install(formats));
     return origin == Origin.RESTORED ? recover(world, seed) : world;
   }
 

@@ -1,0 +1,94 @@
+package io.raftctl.node;
+
+import io.raftctl.raft.Entry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Learns the outcome of the writes that this node has forwarded from the entries that it applies.
+/// So a write does not depend on the leader's answer.
+///
+/// A leader appends a write only in the term of its [ForwardTag]. Terms never decrease along the
+/// log, so a write that has not appeared before the first entry of a later term never will.
+///
+/// Any thread may call [#open]. Only the loop's thread calls the other methods, and completes the
+/// futures.
+public final class ForwardedWrites {
+  private final ConcurrentHashMap<Long, Write> bySession = new ConcurrentHashMap<>();
+  private long appliedTerm;
+
+  /// One attempt to forward a write.
+  public final class Write {
+    private final ForwardTag tag;
+    private final CompletableFuture<Answer> outcome = new CompletableFuture<>();
+    private final CompletableFuture<Void> termEnded = new CompletableFuture<>();
+
+    private Write(ForwardTag tag) {
+      this.tag = tag;
+    }
+
+    /// [Answer.Done] if the write was applied, [Answer.Unavailable] if it never will be, and
+    /// [Answer.Indeterminate] if this node cannot know.
+    public CompletableFuture<Answer> outcome() {
+      return outcome;
+    }
+
+    /// Completes after the outcome, once an entry of a later term is applied.
+    public CompletableFuture<Void> termEnded() {
+      return termEnded;
+    }
+
+    public void close() {
+      bySession.remove(tag.session());
+    }
+  }
+
+  /// Must be called before the write leaves this node.
+  public Write open(ForwardTag tag) {
+    Write write = new Write(tag);
+    bySession.put(tag.session(), write);
+    return write;
+  }
+
+  boolean awaits(Entry entry) {
+    return find(entry) != null;
+  }
+
+  void applied(Entry entry, Answer outcome) {
+    if (entry.term() > appliedTerm) {
+      appliedTerm = entry.term();
+      for (Write write : all()) {
+        if (write.tag.term() < appliedTerm) {
+          write.outcome.complete(new Answer.Unavailable("the leader has changed"));
+          write.termEnded.complete(null);
+        }
+      }
+    }
+    Write write = find(entry);
+    if (write != null) {
+      write.outcome.complete(outcome);
+    }
+  }
+
+  /// A snapshot has replaced entries, and any of the writes may be among them.
+  void skipped() {
+    var unknown = new Answer.Indeterminate("this node continued from a snapshot");
+    all().forEach(write -> write.outcome.complete(unknown));
+  }
+
+  private @Nullable Write find(Entry entry) {
+    return bySession.isEmpty() || entry.kind() != Entry.Kind.COMMAND
+        ? null
+        : bySession.get(CommandEnvelope.session(entry.data()));
+  }
+
+  /// In an order that a simulation can repeat.
+  private List<Write> all() {
+    List<Write> writes = new ArrayList<>(bySession.values());
+    writes.sort(Comparator.comparingLong(write -> write.tag.session()));
+    return writes;
+  }
+}
