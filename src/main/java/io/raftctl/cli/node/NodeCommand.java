@@ -57,8 +57,9 @@ public final class NodeCommand extends Subcommand {
         settings,
         current -> start(current, exec, insecure, log, report),
         log,
-        "add it with 'raftctl member add %s=HOST:PORT', and start it again; or correct --cluster"
-            .formatted(settings.id()));
+        ("add it with 'raftctl member add %s=HOST:PORT', start it again, and run 'raftctl member"
+                + " promote %s'; or correct --cluster")
+            .formatted(settings.id(), settings.id()));
   }
 
   private ForegroundNode start(

@@ -70,8 +70,10 @@ final class FoundingGuard {
       }
       Greeting greeting = response.greeting();
       if (greeting != null && mayBeRenamed(peer.getKey(), greeting, self)) {
-        return "%s has the data of the cluster '%s'"
-            .formatted(node, PeerRefusal.shown(greeting.cluster()));
+        String name = PeerRefusal.shown(greeting.cluster());
+        return ("%s has the data of the cluster '%s'; if this member has lost its disk, add"
+                    + " --rejoin, and with 'raftctl node' also --cluster %s")
+            .formatted(node, name, name);
       }
       if (response.refusal() == null && greeting != null && greeting.isStarting()) {
         return node + " is still loading its data";

@@ -132,7 +132,7 @@ class MembershipEndToEndTest {
     start(removed, "--peers=1=%s,2=%s,3=%s".formatted(address(1), address(2), address(3)));
     assertThat(ended(removed)).isEqualTo(DENIED);
     assertThat(Files.readString(folder.resolve(removed + ".err")))
-        .contains("node " + removed + " was removed", "member add");
+        .contains("node " + removed + " was removed", "member add", "member promote");
     assertThat(nodes.run("status").out()).startsWith(before);
 
     assertOk("member", "add", removed + "=" + address(removed));

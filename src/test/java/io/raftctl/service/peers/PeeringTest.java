@@ -282,6 +282,8 @@ class PeeringTest {
 
       refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
       assertThat(one.node.isFoundingBlocked).isTrue();
+      one.passSeconds(3);
+      assertThat(peering.conflicts().getFirst()).contains("add --rejoin", "--cluster restored");
 
       runWith(EMPTY.withIdentity(ClusterIdentity.unfounded(5)), 31, false);
       refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
