@@ -178,6 +178,7 @@ final class RouteTable {
   }
 
   private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
+    admitLogReadIfAuthMayBeOn(caller);
     return completedFuture(page.events(request, RequestClient.onBehalfOf(caller)));
   }
 
@@ -186,8 +187,17 @@ final class RouteTable {
     if (store == null) {
       throw RequestException.noRoute(request.route());
     }
-    assembled.commands().admission().admitKeyPreview(caller);
+    admitLogReadIfAuthMayBeOn(caller);
+    assembled.commands().admission().requireKnownUsers(caller);
     return new AppliedKeys(served, store).answer(request, caller);
+  }
+
+  /// The page shows keys and the end of the log. In a cluster of `raftctl node` without users, it
+  /// also shows a node that has had no leader since its start.
+  private void admitLogReadIfAuthMayBeOn(Caller caller) {
+    if (settings.isOfEtcdCommand() || served.node().access().users().isUsed()) {
+      assembled.commands().admission().admitLogRead(caller);
+    }
   }
 
   /// Tools look for the metrics and the health of an etcd on the ports for clients.

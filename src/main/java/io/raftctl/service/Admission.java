@@ -126,16 +126,6 @@ public final class Admission {
     }
   }
 
-  /// Admits a look at the first keys, as the web UI shows them beside the logs. In a cluster
-  /// without users, it also shows a node that has had no leader since its start.
-  public void admitKeyPreview(Caller caller) {
-    if (node.access().users().isUsed()) {
-      admitLogRead(caller);
-    } else {
-      requireKnownUsers(caller);
-    }
-  }
-
   /// A new leader may not have applied the last change of the users yet.
   ///
   /// @param request null if the write is no request to the store, or was admitted a moment ago
