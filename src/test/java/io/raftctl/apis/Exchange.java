@@ -233,6 +233,7 @@ final class Exchange {
       case JsonObject object ->
           object.keySet().stream()
               .filter(name -> !name.matches(ONLY_IF_MIXED))
+              .filter(name -> !request.arguments("omit").contains(name))
               .sorted()
               .map(name -> name + ":" + value(request, name, object.get(name)))
               .collect(Collectors.joining(" ", "{", "}"));
