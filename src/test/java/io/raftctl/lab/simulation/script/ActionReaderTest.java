@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftctl.lab.simulation.PlayedSeed;
 import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.raft.NodeId;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import java.util.EnumSet;
@@ -26,7 +27,11 @@ class ActionReaderTest {
   @Test
   @LongRun
   void textOfAnActionIsParsedBack() {
-    Set<String> verbs = new HashSet<>();
+    // Few seeds have a moment at which a rollback is safe.
+    Action rollBack = new Action.RollBack(new NodeId("1"));
+    assertThat(ActionReader.read(words(rollBack.line()))).isEqualTo(rollBack);
+
+    Set<String> verbs = new HashSet<>(Set.of(words(rollBack.line()).getFirst()));
     for (long seed = 1; seed <= 40 && !verbs.containsAll(ActionReader.VERBS); seed++) {
       RunOptions all = new RunOptions(5, EnumSet.allOf(NamedFault.class));
       for (RunOptions choice : List.of(RunOptions.NONE, all)) {
