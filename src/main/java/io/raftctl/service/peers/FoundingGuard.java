@@ -72,7 +72,7 @@ final class FoundingGuard {
       if (greeting != null && mayBeRenamed(peer.getKey(), greeting, self)) {
         String name = PeerRefusal.shown(greeting.cluster());
         return ("%s has the data of the cluster '%s'; if this member has lost its disk, add"
-                    + " --rejoin, and with 'raftctl node' also --cluster %s")
+                + " --rejoin, and with 'raftctl node' also --cluster %s")
             .formatted(node, name, name);
       }
       if (response.refusal() == null && greeting != null && greeting.isStarting()) {
