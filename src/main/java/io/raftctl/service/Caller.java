@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param permissionCheck gives the permissions at a later time
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
-/// @param tag what the node that forwards the write has attached to it, or null
+/// @param tag the tag of a forwarded write, or null
 /// @param memory the part of the node's budget that the request may use
 /// @param cancellation whether the client has given up
 public record Caller(
