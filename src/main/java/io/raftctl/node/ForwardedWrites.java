@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Learns the outcome of the writes that this node has forwarded from the entries that it applies.
-/// So a write does not depend on the leader's answer.
+/// Looks for forwarded writes among the entries that this node applies. So the node learns their
+/// outcome even if the leader never answers.
 ///
 /// A leader appends a write only in the term of its [ForwardTag]. Terms never decrease along the
 /// log, so a write that has not appeared before the first entry of a later term never will.

@@ -3,7 +3,7 @@
 /// ```
 /// EtcdCommand -> EtcdFlags -> FlagValues          which flags there are, and what was given
 ///             -> FlagSettings -> TlsFlags         the certificates of the node
-///                             -> MemberStart   the id and the cluster of the node, from
+///                             -> MemberStart      the id and the cluster of the node, from
 ///                                                 ListedMembers and MemberDirectory
 ///             -> ForegroundNode                   as `raftctl node`
 /// ```

@@ -39,7 +39,7 @@ public final class ReceivedStates {
   /// After a full disk: 0.75 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 50;
 
-  /// After so many loads in a row that have found no space, the node asks for another snapshot.
+  /// After this many loads in a row that have found no space, the node asks for another snapshot.
   private static final int RETRIES_MAX = 40;
 
   private final SnapshotStore store;

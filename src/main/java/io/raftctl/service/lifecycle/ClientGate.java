@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 final class ClientGate {
   private static final Duration INTERVAL = Duration.ofMillis(250);
 
-  /// The gate opens after so many intervals in a row in which the node is not catching up. That is
-  /// longer than an election with etcd's default timeout.
+  /// The gate opens after this many intervals in a row in which the node is not catching up. That
+  /// is longer than an election with etcd's default timeout.
   private static final int STALLED_INTERVALS_MAX = 12;
 
   private final Node node;
