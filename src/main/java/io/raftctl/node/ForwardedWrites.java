@@ -1,11 +1,12 @@
 package io.raftctl.node;
 
 import io.raftctl.raft.Entry;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Looks for forwarded writes among the entries that this node applies. So the node learns their
@@ -17,12 +18,20 @@ import org.jspecify.annotations.Nullable;
 /// Any thread may call [#open]. Only the loop's thread calls the other methods, and completes the
 /// futures.
 public final class ForwardedWrites {
-  private final ConcurrentHashMap<Long, Write> bySession = new ConcurrentHashMap<>();
+  /// The writes of the oldest term come first.
+  private final ConcurrentNavigableMap<ForwardTag, Write> writes =
+      new ConcurrentSkipListMap<>(
+          Comparator.comparingLong(ForwardTag::term).thenComparingLong(ForwardTag::session));
+
   private long appliedTerm;
+
+  /// The number of times that a snapshot has replaced entries.
+  private final AtomicLong skips = new AtomicLong();
 
   /// One attempt to forward a write.
   public final class Write {
     private final ForwardTag tag;
+    private final long skipsBefore = skips.get();
     private final CompletableFuture<Answer> outcome = new CompletableFuture<>();
     private final CompletableFuture<Void> termEnded = new CompletableFuture<>();
 
@@ -42,14 +51,23 @@ public final class ForwardedWrites {
     }
 
     public void close() {
-      bySession.remove(tag.session());
+      writes.remove(tag);
+    }
+
+    private void endTerm() {
+      close();
+      outcome.complete(
+          skips.get() == skipsBefore
+              ? new Answer.Unavailable("the leader has changed")
+              : new Answer.Indeterminate("this node continued from a snapshot"));
+      termEnded.complete(null);
     }
   }
 
   /// Must be called before the write leaves this node.
   public Write open(ForwardTag tag) {
     Write write = new Write(tag);
-    bySession.put(tag.session(), write);
+    writes.put(tag, write);
     return write;
   }
 
@@ -58,37 +76,35 @@ public final class ForwardedWrites {
   }
 
   void applied(Entry entry, Answer outcome) {
-    if (entry.term() > appliedTerm) {
-      appliedTerm = entry.term();
-      for (Write write : all()) {
-        if (write.tag.term() < appliedTerm) {
-          write.outcome.complete(new Answer.Unavailable("the leader has changed"));
-          write.termEnded.complete(null);
-        }
-      }
-    }
     Write write = find(entry);
     if (write != null) {
       write.outcome.complete(outcome);
     }
+    if (entry.term() > appliedTerm) {
+      appliedTerm = entry.term();
+      endEarlierTerms();
+    }
   }
 
-  /// A snapshot has replaced entries, and any of the writes may be among them.
+  /// A snapshot has replaced entries, and any of the open writes may be among them.
   void skipped() {
-    var unknown = new Answer.Indeterminate("this node continued from a snapshot");
-    all().forEach(write -> write.outcome.complete(unknown));
+    skips.incrementAndGet();
+  }
+
+  /// Ends at most [PendingRequests#PER_TICK] writes of earlier terms. Each tick calls it again.
+  void endEarlierTerms() {
+    for (int count = 0; count < PendingRequests.PER_TICK; count++) {
+      Map.Entry<ForwardTag, Write> oldest = writes.firstEntry();
+      if (oldest == null || oldest.getKey().term() >= appliedTerm) {
+        return;
+      }
+      oldest.getValue().endTerm();
+    }
   }
 
   private @Nullable Write find(Entry entry) {
-    return bySession.isEmpty() || entry.kind() != Entry.Kind.COMMAND
+    return writes.isEmpty() || entry.kind() != Entry.Kind.COMMAND
         ? null
-        : bySession.get(CommandEnvelope.session(entry.data()));
-  }
-
-  /// In an order that a simulation can repeat.
-  private List<Write> all() {
-    List<Write> writes = new ArrayList<>(bySession.values());
-    writes.sort(Comparator.comparingLong(write -> write.tag.session()));
-    return writes;
+        : writes.get(new ForwardTag(CommandEnvelope.session(entry.data()), entry.term()));
   }
 }

@@ -278,6 +278,7 @@ public final class PendingRequests implements WaitingClients {
     long now = tick + 1; // Only the loop writes it.
     tick = now;
     answerUnknown();
+    forwarded.endEarlierTerms();
     if (!search.hasNext() && now % 10 == 0) {
       search = requests.entrySet().iterator();
     }
