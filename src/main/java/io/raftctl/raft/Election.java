@@ -83,6 +83,20 @@ final class Election {
     }
   }
 
+  /// Replaces the random timeout of a follower whose connection to the leader has failed, because
+  /// the leader has probably crashed. The follower still waits for the shortest election timeout,
+  /// on which the leader's lease may rely. The leader's next message starts a random timeout again.
+  /// Without PreVote, timeouts stay random as in the paper.
+  void onUnreachable(NodeId peer) {
+    if (state.role instanceof Role.Follower follower
+        && peer.equals(follower.leader)
+        && state.noVoteTicksLeft > 0 // Otherwise each failed reconnection would delay the election.
+        && state.config.features().preVote()
+        && !state.room.isShort()) {
+      follower.ticksLeft = state.noVoteTicksLeft + state.staggerTicks(peer);
+    }
+  }
+
   /// Called when a timeout passes without a leader or a won election. A node that may not campaign
   /// keeps waiting.
   void timeout() {

@@ -44,6 +44,9 @@ public sealed interface Input {
   /// founds no cluster meanwhile.
   record FoundingBlocked(boolean isBlocked) implements Input {}
 
+  /// The connection to a peer has failed.
+  record Unreachable(NodeId peer) implements Input {}
+
   /// A client's command for the log, if this node leads.
   ///
   /// @param ticket names the proposal in [Effects#accepted()] and [Effects#refused()]

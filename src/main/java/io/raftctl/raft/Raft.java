@@ -91,6 +91,7 @@ public final class Raft {
         case Input.RoundTrips measured -> election.learnDistances(measured.milliTicks());
         case Input.Tick _ -> tick();
         case Input.Received received -> receive(received);
+        case Input.Unreachable unreachable -> election.onUnreachable(unreachable.peer());
         case Input.Propose proposal -> replication.propose(proposal);
         case Input.Read read -> reads.request(read);
         case Input.Transfer request -> transfers.request(request);

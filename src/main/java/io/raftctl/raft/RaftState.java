@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one node. The handlers of the core share it, and change it only within a turn.
 final class RaftState {
+  /// The number of ticks by which two followers' counts since the same message may differ.
+  private static final int TICK_SKEW_MAX = 2;
+
   final RaftConfig config;
   final Rules rules;
   final RandomGenerator random;
@@ -345,6 +348,17 @@ final class RaftState {
     return distances.toMajority(members())
         + config.heartbeatTicks()
         + random.nextInt(electionTimeout());
+  }
+
+  /// The time that this node waits beyond [RaftConfig#electionTicksMin()] if its leader cannot be
+  /// reached. The other voters campaign one after another, so that the vote is not split. Their
+  /// order changes with each term.
+  int staggerTicks(NodeId leader) {
+    List<NodeId> voters = members().allVoters().stream().filter(it -> !it.equals(leader)).toList();
+    int place = Math.floorMod(voters.indexOf(id()) + term, Math.max(1, voters.size()));
+    int electionLength = config.heartbeatTicks() + 2 * distances.toMajority(members());
+    int extension = electionTimeout() - config.electionTicksMin();
+    return extension + Math.min(TICK_SKEW_MAX + place * electionLength, electionTimeout());
   }
 
   /// The shortest election timeout: [RaftConfig#electionTicksMin()], or longer if a majority is far

@@ -133,6 +133,8 @@ public final class Peering implements PeerConnections.Observer {
     founding.contacted(peer, response);
     if (response != null) {
       lone.contacted(response);
+    } else if (peer.equals(local.status().leader())) {
+      var _ = local.offer(new Input.Unreachable(peer));
     }
     if (response != null && response.refusal() != null) {
       conflicts.report(
