@@ -443,6 +443,9 @@ public final class NodeServer implements AutoCloseable {
     CompletableFuture.anyOf(over, halted).join();
     if (over.getNow(null) instanceof Answer.Done done) {
       log.accept("handed over to " + done.reply().text());
+      // The new leader sends entries on a new connection, which this node refuses once it drains.
+      // Without these entries, the reads in progress could not be answered.
+      await(CompletableFuture.anyOf(node.when(now -> now.lastTerm() == now.term()), halted), limit);
     }
   }
 

@@ -6,7 +6,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 
 /// Passes TCP connections on to a port of this machine. While it is cut, no byte passes, and no
 /// connection ends.
@@ -14,7 +16,15 @@ public final class CuttableLink implements AutoCloseable {
   private final ServerSocket listener;
   private volatile CompletableFuture<Void> healed = CompletableFuture.completedFuture(null);
 
+  private final Duration connectDelay;
+
   public CuttableLink(String address, int target) throws IOException {
+    this(address, target, Duration.ZERO);
+  }
+
+  /// @param connectDelay the time that a new connection takes to reach the target
+  public CuttableLink(String address, int target, Duration connectDelay) throws IOException {
+    this.connectDelay = connectDelay;
     listener =
         new ServerSocket(Address.parse(address).port(), 50, InetAddress.getLoopbackAddress());
     Thread.startVirtualThread(
@@ -30,6 +40,7 @@ public final class CuttableLink implements AutoCloseable {
       Socket near = listener.accept();
       Thread.startVirtualThread(
           () -> {
+            LockSupport.parkNanos(connectDelay.toNanos());
             try (near;
                 Socket far = new Socket(InetAddress.getLoopbackAddress(), target)) {
               Thread.startVirtualThread(() -> copy(far, near));

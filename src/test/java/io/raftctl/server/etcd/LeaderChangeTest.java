@@ -14,10 +14,7 @@ import io.raftctl.proto.etcd.KVGrpc.KVBlockingStub;
 import io.raftctl.proto.etcd.LeaseGrantRequest;
 import io.raftctl.proto.etcd.LeaseGrpc;
 import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
-import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.proto.etcd.StatusRequest;
-import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
@@ -41,7 +38,7 @@ class LeaderChangeTest {
   void callsWaitForTheNextLeader() throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder)) {
       assertThat(put(nodes.channels().getFirst())).isEqualTo(2);
-      int leader = leader(nodes);
+      int leader = nodes.leader();
       nodes.stop(leader);
       assertThat(put(nodes.channels().get((leader + 1) % 3))).isEqualTo(3);
       assertThat(put(nodes.channels().get((leader + 2) % 3))).isEqualTo(4);
@@ -57,7 +54,7 @@ class LeaderChangeTest {
       LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(12).build();
       assertThat(LeaseGrpc.newBlockingStub(nodes.channels().getFirst()).leaseGrant(grant).getID())
           .isEqualTo(7);
-      int leader = leader(nodes);
+      int leader = nodes.leader();
       Await.until("most of the time is over", () -> left(nodes.channels().get(leader)) <= 4);
       nodes.stop(leader);
       assertThat(left(nodes.channels().get((leader + 1) % 3))).isLessThanOrEqualTo(6);
@@ -70,15 +67,6 @@ class LeaderChangeTest {
     return LeaseGrpc.newBlockingStub(node).leaseTimeToLive(lease).getTTL();
   }
 
-  /// The position of the leader. Asks all nodes again while there is none.
-  private static int leader(ThreeNodes nodes) {
-    int leader = 0;
-    while (!leads(nodes.channels().get(leader))) {
-      leader = (leader + 1) % 3;
-    }
-    return leader;
-  }
-
   @Test
   @LongRun
   void watchGoesOnWithoutTheLeader() throws Exception {
@@ -89,7 +77,7 @@ class LeaderChangeTest {
         watches.add(watch(WatchGrpc.newBlockingV2Stub(node)));
       }
       assertThat(put(left.getFirst())).isEqualTo(2);
-      int leader = leader(nodes);
+      int leader = nodes.leader();
       left.remove(leader);
       BlockingClientCall<WatchRequest, WatchResponse> lost = watches.remove(leader);
       assertThat(lost.read().getEventsCount()).isOne();
@@ -130,11 +118,5 @@ class LeaderChangeTest {
     KVBlockingStub stub = KVGrpc.newBlockingStub(node);
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     return stub.put(put).getHeader().getRevision();
-  }
-
-  private static boolean leads(Channel node) {
-    StatusResponse status =
-        MaintenanceGrpc.newBlockingStub(node).status(StatusRequest.getDefaultInstance());
-    return status.getLeader() == status.getHeader().getMemberId();
   }
 }

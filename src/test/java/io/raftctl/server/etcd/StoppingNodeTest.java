@@ -3,6 +3,7 @@ package io.raftctl.server.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
@@ -17,18 +18,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that is stopped while clients write through it.
+/// A node that is stopped while clients use it.
 @Slow
 @LongRun
 class StoppingNodeTest {
@@ -65,6 +69,41 @@ class StoppingNodeTest {
         assertThat(storedKeys(nodes, (node + 1) % 3)).isEqualTo(acknowledged);
         nodes.restart(node);
       }
+    }
+  }
+
+  /// The next leader has never sent entries to this node, so it needs a new connection.
+  @Test
+  void leaderAnswersTheReadsThatWaitForItsSuccessor(@TempDir Path folder) throws Exception {
+    try (ThreeNodes nodes = ThreeNodes.withConnectDelay(folder, Duration.ofMillis(400));
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      int leader = nodes.leader();
+      var keys = KVGrpc.newBlockingStub(nodes.channels().get(leader));
+      CountDownLatch begun = new CountDownLatch(WRITERS);
+      List<Future<Status>> readers = new ArrayList<>();
+      for (int number = 0; number < WRITERS; number++) {
+        readers.add(threads.submit(() -> readUntilFailure(keys, begun)));
+      }
+      begun.await();
+
+      nodes.stop(leader);
+
+      for (Future<Status> reader : readers) {
+        assertThat(reader.get().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(reader.get().getDescription()).doesNotContain("etcdserver");
+      }
+    }
+  }
+
+  private static Status readUntilFailure(KVGrpc.KVBlockingStub keys, CountDownLatch begun) {
+    RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+    try {
+      while (true) {
+        var _ = keys.withDeadlineAfter(5, TimeUnit.SECONDS).range(read);
+        begun.countDown();
+      }
+    } catch (StatusRuntimeException e) {
+      return e.getStatus();
     }
   }
 

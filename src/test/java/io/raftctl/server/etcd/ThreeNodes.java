@@ -3,12 +3,16 @@ package io.raftctl.server.etcd;
 import io.grpc.ManagedChannel;
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
+import io.raftctl.proto.etcd.MaintenanceGrpc;
+import io.raftctl.proto.etcd.StatusRequest;
+import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.CuttableLink;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
@@ -33,6 +37,8 @@ public final class ThreeNodes implements AutoCloseable {
   private final Duration electionTimeout;
   private final IoThread io = new IoThread("test-client");
   private final SortedMap<NodeId, Address> members = new TreeMap<>();
+  private final SortedMap<NodeId, Address> listening = new TreeMap<>();
+  private final List<CuttableLink> links = new ArrayList<>();
   private final List<NodeServer> servers = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -48,11 +54,30 @@ public final class ThreeNodes implements AutoCloseable {
   }
 
   ThreeNodes(Path folder, EtcdSettings etcd, Duration electionTimeout) throws IOException {
+    this(folder, etcd, electionTimeout, Duration.ZERO);
+  }
+
+  /// A cluster in which each new connection to a node takes this long.
+  static ThreeNodes withConnectDelay(Path folder, Duration delay) throws IOException {
+    return new ThreeNodes(folder, EtcdSettings.DEFAULT, ELECTION_TIMEOUT, delay);
+  }
+
+  private ThreeNodes(
+      Path folder, EtcdSettings etcd, Duration electionTimeout, Duration connectDelay)
+      throws IOException {
     this.electionTimeout = electionTimeout;
     this.folder = folder;
     this.etcd = etcd;
     for (int port : FreePorts.choose(3)) {
       members.put(new NodeId("" + (members.size() + 1)), new Address("127.0.0.1", port));
+    }
+    listening.putAll(members);
+    if (connectDelay.isPositive()) {
+      for (NodeId node : members.keySet()) {
+        int port = FreePorts.choose(1).getFirst();
+        listening.put(node, new Address("127.0.0.1", port));
+        links.add(new CuttableLink(members.get(node).toString(), port, connectDelay));
+      }
     }
     try {
       for (NodeId node : members.keySet()) {
@@ -76,7 +101,7 @@ public final class ThreeNodes implements AutoCloseable {
         TestSettings.plain(
             "test",
             node,
-            members.get(node),
+            listening.get(node),
             new Address("127.0.0.1", 0),
             members,
             List.of(),
@@ -92,6 +117,21 @@ public final class ThreeNodes implements AutoCloseable {
 
   List<ManagedChannel> channels() {
     return channels;
+  }
+
+  /// The position of the leader in [#channels]. Asks all nodes again while there is none.
+  int leader() {
+    int leader = 0;
+    while (!leads(channels.get(leader))) {
+      leader = (leader + 1) % channels.size();
+    }
+    return leader;
+  }
+
+  private static boolean leads(ManagedChannel node) {
+    StatusResponse status =
+        MaintenanceGrpc.newBlockingStub(node).status(StatusRequest.getDefaultInstance());
+    return status.getLeader() == status.getHeader().getMemberId();
   }
 
   /// Stops a node, as an operator does it.
@@ -124,6 +164,7 @@ public final class ThreeNodes implements AutoCloseable {
   public void close() {
     channels.forEach(ManagedChannel::shutdownNow);
     servers.forEach(NodeServer::close);
+    links.forEach(CuttableLink::close);
     io.close();
   }
 }
