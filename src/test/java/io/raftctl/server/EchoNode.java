@@ -58,6 +58,8 @@ public final class EchoNode extends Node implements AutoCloseable {
   public volatile long unapplied;
 
   public final Queue<Message> received = new ConcurrentLinkedQueue<>();
+
+  public final Queue<NodeId> unreachable = new ConcurrentLinkedQueue<>();
   public volatile @Nullable Answer answer;
   public volatile String role = "leader";
   public volatile NodeClock clock = NodeClock.SYSTEM;
@@ -224,7 +226,9 @@ public final class EchoNode extends Node implements AutoCloseable {
 
   @Override
   public boolean offer(Input input) {
-    return received.add(((Input.Received) input).message());
+    return input instanceof Input.Unreachable(NodeId peer)
+        ? unreachable.add(peer)
+        : received.add(((Input.Received) input).message());
   }
 
   private synchronized long commitIndex() {

@@ -155,6 +155,14 @@ class PeeringTest {
     }
 
     @Test
+    void nodeLearnsWhenItsLeaderCannotBeReached() {
+      one.node.leader = id(2);
+      peering.contacted(id(3), null);
+      peering.contacted(id(2), null);
+      assertThat(one.node.unreachable).containsExactly(id(2));
+    }
+
+    @Test
     void startingNodeNeitherRefusesNorBelievesASender() {
       peering.begin(NodeIncarnation.UNKNOWN);
       peering.contacted(id(2), null);
