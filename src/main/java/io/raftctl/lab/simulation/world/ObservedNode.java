@@ -30,8 +30,8 @@ final class ObservedNode extends Node {
     HarmFinder harms = bug.harms();
     NodeRequest sent = request;
     Consumer<? super Answer> client = done;
-    if (request instanceof NodeRequest.Submit(SessionCommand command, _)) {
-      sent = new NodeRequest.Submit(bug.proposed(command, run.loop.raft()));
+    if (request instanceof NodeRequest.Submit(SessionCommand command, long term)) {
+      sent = new NodeRequest.Submit(bug.proposed(command, run.loop.raft()), term);
       client = harms == null ? done : harms.ofWrite(command.id(), done);
     } else if (request instanceof NodeRequest.Read(byte[] query, Consistency wanted, var delayed)) {
       sent = new NodeRequest.Read(query, bug.consistency(wanted), delayed);

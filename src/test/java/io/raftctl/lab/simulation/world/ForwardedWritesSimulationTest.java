@@ -77,7 +77,7 @@ class ForwardedWritesSimulationTest {
   private void transfer(SimulatedNode from, SimulatedNode to) {
     from.transfer(to.id());
     await(world, to::leads);
-    world.pass(SECOND / 5);
+    world.pass(SECOND / 50);
   }
 
   @Test
@@ -104,14 +104,17 @@ class ForwardedWritesSimulationTest {
   @Test
   void writeThatArrivesInALaterTermOfTheSameLeaderIsRefused() {
     start(FormatVersion.RELEASE_0_7);
-
-    world.network().delay(follower.id(), 5 * SECOND);
-    var put = put();
-    world.network().delay(follower.id(), 0);
+    world.network().cut(leader.id(), follower.id());
+    world.network().cut(third.id(), follower.id());
     transfer(leader, third);
     transfer(third, leader);
+    assertThat(follower.raft().leader()).isEqualTo(leader.id());
+    assertThat(follower.raft().term()).isLessThan(leader.raft().term());
 
-    assertThat(put).isDone();
+    var put = put();
+    world.pass(SECOND / 20);
+    world.network().healAll();
+
     assertAppliedOnce(put);
   }
 
