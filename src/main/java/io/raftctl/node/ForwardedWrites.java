@@ -1,11 +1,10 @@
 package io.raftctl.node;
 
 import io.raftctl.raft.Entry;
-import java.util.Comparator;
-import java.util.Map;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// Any thread may call [#open]. Only the loop's thread calls the other methods, and completes the
 /// futures.
 public final class ForwardedWrites {
-  /// The writes of the oldest term come first.
-  private final ConcurrentNavigableMap<ForwardTag, Write> writes =
-      new ConcurrentSkipListMap<>(
-          Comparator.comparingLong(ForwardTag::term).thenComparingLong(ForwardTag::session));
+  private final ConcurrentHashMap<Long, Write> bySession = new ConcurrentHashMap<>();
 
   private long appliedTerm;
+
+  /// The writes that are still to be checked since `appliedTerm` has risen.
+  private Iterator<Write> unchecked = Collections.emptyIterator();
 
   /// The number of times that a snapshot has replaced entries.
   private final AtomicLong skips = new AtomicLong();
@@ -51,11 +50,10 @@ public final class ForwardedWrites {
     }
 
     public void close() {
-      writes.remove(tag);
+      bySession.remove(tag.session());
     }
 
     private void endTerm() {
-      close();
       outcome.complete(
           skips.get() == skipsBefore
               ? new Answer.Unavailable("the leader has changed")
@@ -67,7 +65,7 @@ public final class ForwardedWrites {
   /// Must be called before the write leaves this node.
   public Write open(ForwardTag tag) {
     Write write = new Write(tag);
-    writes.put(tag, write);
+    bySession.put(tag.session(), write);
     return write;
   }
 
@@ -82,6 +80,7 @@ public final class ForwardedWrites {
     }
     if (entry.term() > appliedTerm) {
       appliedTerm = entry.term();
+      unchecked = bySession.values().iterator();
       endEarlierTerms();
     }
   }
@@ -91,20 +90,20 @@ public final class ForwardedWrites {
     skips.incrementAndGet();
   }
 
-  /// Ends at most [PendingRequests#PER_TICK] writes of earlier terms. Each tick calls it again.
+  /// Ends the writes of earlier terms. It checks at most [PendingRequests#PER_TICK] writes, and
+  /// each tick calls it again.
   void endEarlierTerms() {
-    for (int count = 0; count < PendingRequests.PER_TICK; count++) {
-      Map.Entry<ForwardTag, Write> oldest = writes.firstEntry();
-      if (oldest == null || oldest.getKey().term() >= appliedTerm) {
-        return;
+    for (int count = 0; count < PendingRequests.PER_TICK && unchecked.hasNext(); count++) {
+      Write write = unchecked.next();
+      if (write.tag.term() < appliedTerm) {
+        write.endTerm();
       }
-      oldest.getValue().endTerm();
     }
   }
 
   private @Nullable Write find(Entry entry) {
-    return writes.isEmpty() || entry.kind() != Entry.Kind.COMMAND
+    return bySession.isEmpty() || entry.kind() != Entry.Kind.COMMAND
         ? null
-        : writes.get(new ForwardTag(CommandEnvelope.session(entry.data()), entry.term()));
+        : bySession.get(CommandEnvelope.session(entry.data()));
   }
 }

@@ -294,7 +294,9 @@ final class Rules {
           && !access.getDescription().contains("java.util.concurrent.Executor");
     }
     // The keys of these requests are numbers, whose order is the same in each run.
-    boolean hasNumbers = access.getOriginOwner().getSimpleName().equals("PendingRequests");
+    boolean hasNumbers =
+        List.of("PendingRequests", "ForwardedWrites")
+            .contains(access.getOriginOwner().getSimpleName());
     return (creates && HASH_ORDERED.contains(owner) && !hasNumbers)
         || CLOCKS_AND_THREADS.contains(owner)
         || UNREPEATABLE.contains(owner + "." + access.getName());
