@@ -53,11 +53,11 @@ class ExplainCommandTest {
           --at 500ms | Links are cut: 1 2 | 3 4 5.
           --at 0.500000 | Node 1 still acts as the leader of term 2, but it can commit nothing.
           leader --at 700ms | Node 1 stops leading, because no majority has answered it
-          leader --at 1s | Node 3: leader in term 3
-          leader --at 1s | For nodes 4 and 5, nextIndex is 5 and matchIndex is 4.
+          leader --at 1s | Node 4: leader in term 3
+          leader --at 1s | For nodes 3 and 5, nextIndex is 5 and matchIndex is 4.
           index 4 | A no-op is an entry without a command.
           index 4 --at 500ms | It is not committed: 2 of 5 nodes have it, and 3 are needed.
-          index 4 --at 1s | Node 3 leads, and does not have it.
+          index 4 --at 1s | Node 4 leads, and does not have it.
           index 4 | Node 2 replaces entry 4 of term 2 (x=minority) with the leader’s entry.
           request 2 --at 1s | The client still waits for the answer.
           request 2 | Exit code 4: the outcome is unknown
