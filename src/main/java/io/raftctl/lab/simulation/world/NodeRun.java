@@ -13,7 +13,6 @@ import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.node.Answer;
 import io.raftctl.node.AssembledNode;
-import io.raftctl.node.NodeExecutors;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeSetup;
@@ -37,7 +36,6 @@ import io.raftctl.service.peers.Peering;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogStore;
-import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerRefusal;
@@ -45,8 +43,6 @@ import io.raftctl.transport.RoundTrips;
 import io.raftctl.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -54,11 +50,11 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated node from one start to its next crash: the [AssembledNode] of production, and
-/// substitutes for its threads.
+/// A simulated node from one start to its next crash: the [AssembledNode] of production, its turns,
+/// and the checks around them.
 public final class NodeRun implements AutoCloseable {
   private static final int INTRODUCTION_TICKS = 50;
-  private static final int SLOW_VALUES_ONE_IN = 50;
+
   private static final int DEFRAGMENT_TIMEOUTS_MAX = 60;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -73,6 +69,7 @@ public final class NodeRun implements AutoCloseable {
   /// Draws durations.
   private final RandomGenerator random;
 
+  private final SimulatedThreads threads;
   private final AssembledNode assembled;
   private final ObservedStore store;
   private final NodeStorage storage;
@@ -94,23 +91,11 @@ public final class NodeRun implements AutoCloseable {
   /// The time of the next wake-up for a tick, if no input comes before.
   private long wakeMicros = NEVER;
 
-  /// Grows when a pause delays an action, and when the node loads a snapshot.
-  private long disturbances;
+  private long installedSnapshots;
 
   private boolean turnPlanned;
   private boolean stepPlanned;
   private boolean hasInput;
-
-  /// The time that the current sync of the log takes after its write.
-  private long syncMicros;
-
-  /// The node's background tasks, in two queues. Those of a queue run one after another.
-  private final Deque<Runnable> saving = new ArrayDeque<>();
-
-  private final Deque<Runnable> moving = new ArrayDeque<>();
-
-  /// The actions that wait for the end of a pause, in their order.
-  private final Deque<Runnable> delayed = new ArrayDeque<>();
 
   /// @param ofCore the random numbers of the core
   NodeRun(SimulatedNode node, SplittableGenerator ofCore) throws IOException {
@@ -118,6 +103,7 @@ public final class NodeRun implements AutoCloseable {
     this.id = node.id();
     this.world = node.world();
     this.random = node.random();
+    threads = new SimulatedThreads(node, this);
     storageChecks = new StorageChecks(node);
     connections = new SimulatedConnections(node, this);
     served = new ObservedNode(node, this);
@@ -142,7 +128,14 @@ public final class NodeRun implements AutoCloseable {
     NodeSetup setup = setup(config, observed);
     assembled =
         new AssembledNode(
-            served, setup, storage, new Network(), observed, executors(), ofCore, checks);
+            served,
+            setup,
+            storage,
+            new Network(),
+            observed,
+            threads.executors(this::inputArrived, this::planTurn, this::planStep),
+            ofCore,
+            checks);
     loop = assembled.loop();
     ReplyGate replies = setup.replies();
     assembled
@@ -179,20 +172,6 @@ public final class NodeRun implements AutoCloseable {
             : null);
   }
 
-  private NodeExecutors executors() {
-    return new NodeExecutors(
-        this::inputArrived,
-        this::planTurn,
-        this::planStep,
-        this::writeLog,
-        action -> planOnDisk(syncMicros, action),
-        this::onPageCache,
-        this::onPageCache,
-        action -> inBackground(saving, action),
-        action -> inBackground(moving, action),
-        _ -> {}); // A load would block, so `moving` runs it after the last part.
-  }
-
   public boolean hasInput() {
     return hasInput;
   }
@@ -205,13 +184,14 @@ public final class NodeRun implements AutoCloseable {
     return roundTrips;
   }
 
+  /// Grows when a pause delays an action, and when the node loads a snapshot.
   public long disturbances() {
-    return disturbances;
+    return threads.delays() + installedSnapshots;
   }
 
   void snapshotInstalled() {
     storageChecks.installed();
-    disturbances++;
+    installedSnapshots++;
   }
 
   private RaftConfig config(List<NodeId> voters, DataDirectory.Identity identity) {
@@ -298,32 +278,6 @@ public final class NodeRun implements AutoCloseable {
             }
           });
     }
-  }
-
-  /// Runs an action like a separate thread: in order, and slower than the loop.
-  private void inBackground(Deque<Runnable> queue, Runnable action) {
-    queue.add(action);
-    if (queue.size() == 1) {
-      planNext(queue);
-    }
-  }
-
-  /// Runs a read or a write of values like another thread. Most of them wait for no sync.
-  private void onPageCache(Runnable action) {
-    boolean isSlow = random.nextInt(SLOW_VALUES_ONE_IN) == 0;
-    planOnDisk(20 + random.nextLong(isSlow ? world.syncMicrosMax() : 200), action);
-  }
-
-  private void planNext(Deque<Runnable> queue) {
-    planOnDisk(
-        50 + random.nextLong(world.syncMicrosMax()),
-        () -> {
-          queue.getFirst().run();
-          queue.removeFirst();
-          if (!queue.isEmpty()) {
-            planNext(queue);
-          }
-        });
   }
 
   /// Records whether a client is refused.
@@ -482,70 +436,13 @@ public final class NodeRun implements AutoCloseable {
     return Math.ceilDiv(nanos, 1_000);
   }
 
-  /// A write of the log is much quicker than its sync. Turns and crashes may precede both.
-  private void writeLog(Runnable action) {
-    long micros = 50 + random.nextLong(world.syncMicrosMax());
-    long writeMicros = micros / 16;
-    syncMicros = micros - writeMicros;
-    planOnDisk(writeMicros, action);
-  }
-
-  /// Plans an action of this node. It is delayed while the node is paused, and dropped if the node
-  /// has crashed.
+  /// See [SimulatedThreads#plan].
   public void plan(long delayMicros, Runnable action) {
-    world.after(delayMicros, () -> runUnlessPaused(action));
+    threads.plan(delayMicros, action);
   }
 
-  /// The same for an action that also waits for a hanging disk.
-  private void planOnDisk(long delayMicros, Runnable action) {
-    plan(
-        delayMicros,
-        () -> {
-          long hanging = node.disk().hangsForMicros();
-          if (hanging > 0) {
-            planOnDisk(hanging, action);
-          } else {
-            action.run();
-          }
-        });
-  }
-
-  private void runUnlessPaused(Runnable action) {
-    if (!node.isCurrent(this)) {
-      return;
-    }
-    long paused = node.pausedUntilMicros() - world.nowMicros();
-    if (paused > 0) {
-      disturbances++;
-      delay(paused, action);
-      return;
-    }
-    try {
-      action.run();
-    } catch (SimulatedDisk.SimulatedCrash e) {
-      world.coverage().reach(Mark.CRASHED_IN_OPERATION);
-      node.crash();
-    } catch (StorageException e) {
-      node.failed(e);
-    }
-  }
-
-  private void delay(long micros, Runnable action) {
-    delayed.add(action);
-    world.after(
-        micros,
-        () -> {
-          if (delayed.remove(action)) {
-            runUnlessPaused(action);
-          }
-        });
-  }
-
-  /// Plans the delayed actions again, because the pause now ends at another time.
   void pauseChanged() {
-    List<Runnable> waiting = List.copyOf(delayed);
-    delayed.clear();
-    waiting.forEach(action -> plan(0, action));
+    threads.pauseChanged();
   }
 
   /// The last entry in the newest snapshot, or [EntryId#NONE].
