@@ -185,4 +185,24 @@ class RaftDistanceTest {
     pass(cluster, 200, 14);
     assertThat(leader.transferred).containsKey(ticket);
   }
+
+  /// The first follower's election must end before the second one starts its own.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 6, 10, 14})
+  void killedDistantLeaderIsReplacedInOneElection(int roundTripTicks) {
+    CoreCluster cluster = new CoreCluster(RaftConfig.Features.DEFAULT, 3);
+    measure(cluster, roundTripTicks);
+    pass(cluster, 200, roundTripTicks);
+    CoreNode killed = leader(cluster);
+    long term = killed.raft().term();
+
+    cluster.crash(Integer.parseInt(killed.id.value()));
+    pass(cluster, roundTripTicks / 2, roundTripTicks);
+    cluster.nodes().stream()
+        .filter(CoreNode::up)
+        .forEach(node -> node.step(new Input.Unreachable(killed.id)));
+    pass(cluster, 200, roundTripTicks);
+
+    assertThat(leader(cluster).raft().term()).isEqualTo(term + 1);
+  }
 }
