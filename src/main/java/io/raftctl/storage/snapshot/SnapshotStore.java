@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,10 @@ public final class SnapshotStore {
   /// Damaged snapshots that keep their names because no intact one has the entries before the log.
   /// Each start tries them again until there is such a snapshot. Guarded by itself.
   private final List<String> damaged = new ArrayList<>();
+
+  /// Files that are not in `snapshots`, but may still have their names after an error of the disk.
+  /// The next start would use them, so each removal tries again. Guarded by `checkpoints`.
+  private final SortedSet<String> unlisted = new TreeSet<>();
 
   private volatile List<String> skippedDamaged = List.of();
 
@@ -350,11 +355,7 @@ public final class SnapshotStore {
 
   /// Renames a snapshot that was found damaged, so that it is not used again.
   public void setAside(Snapshot snapshot) throws IOException {
-    synchronized (damaged) {
-      List<Snapshot> left = new ArrayList<>(snapshots);
-      left.remove(snapshot);
-      snapshots = List.copyOf(left);
-    }
+    unlist(snapshot::equals);
     setAside(name(snapshot.last()));
   }
 
@@ -402,20 +403,30 @@ public final class SnapshotStore {
   }
 
   private void remove(Predicate<Snapshot> isOld) throws IOException {
-    List<Snapshot> old;
-    synchronized (damaged) {
-      old = snapshots.stream().filter(isOld).toList();
-      snapshots = snapshots.stream().filter(held -> !old.contains(held)).toList();
+    unlist(isOld);
+    List<String> names =
+        new ArrayList<>(disk.list().stream().filter(SnapshotNames::isDamaged).toList());
+    synchronized (checkpoints) { // Otherwise a new snapshot could get one of these names meanwhile.
+      names.addAll(0, unlisted);
+      for (String name : names) {
+        removeIfThere(name);
+      }
+      if (!names.isEmpty()) {
+        disk.syncDirectory();
+      }
+      names.forEach(checkpoints::removed);
+      unlisted.clear();
     }
-    List<String> names = new ArrayList<>(old.stream().map(gone -> name(gone.last())).toList());
-    disk.list().stream().filter(SnapshotNames::isDamaged).forEach(names::add);
-    for (String name : names) {
-      disk.remove(name);
+  }
+
+  private void unlist(Predicate<Snapshot> isOld) {
+    synchronized (checkpoints) {
+      synchronized (damaged) {
+        List<Snapshot> old = snapshots.stream().filter(isOld).toList();
+        snapshots = snapshots.stream().filter(held -> !old.contains(held)).toList();
+        old.forEach(gone -> unlisted.add(name(gone.last())));
+      }
     }
-    if (!names.isEmpty()) {
-      disk.syncDirectory();
-    }
-    names.forEach(checkpoints::removed);
   }
 
   /// Makes [#save] fail, also if it is in progress. Any thread may call this.
@@ -438,9 +449,16 @@ public final class SnapshotStore {
     // Done first, because a damaged file may have the name of the new snapshot. Otherwise, the next
     // start might also count a damaged file as the second newest snapshot.
     setAsideDamaged();
-    checkpoints.rename(temporary, name(snapshot.last()), checkpoint);
-    disk.syncDirectory();
-    add(snapshot);
+    String name = name(snapshot.last());
+    synchronized (checkpoints) {
+      if (snapshots.stream().noneMatch(held -> name(held.last()).equals(name))) {
+        unlisted.add(name);
+      }
+      checkpoints.rename(temporary, name, checkpoint);
+      disk.syncDirectory();
+      unlisted.remove(name);
+      add(snapshot);
+    }
   }
 
   private void add(Snapshot snapshot) {

@@ -528,4 +528,31 @@ final class SnapshotStoreTest {
 
     assertThat(store.snapshots()).containsExactly(newer);
   }
+
+  /// Otherwise a cleaning could cut off the values of a checkpoint that the next start finds.
+  @Test
+  void snapshotThatADiskErrorHasLeftIsRemovedLater() throws IOException {
+    for (int operation = 1; operation <= 12; operation++) {
+      SimulatedDisk faulty = new SimulatedDisk("disk", new SplittableRandom(operation));
+      SnapshotStore store = SnapshotStore.open(faulty, CLUSTER);
+      save(store, 1);
+      faulty.failAfter(operation);
+      try {
+        save(store, 2);
+        store.removeAllBut(1);
+      } catch (SimulatedDisk.InjectedError e) {
+        // The node tries again.
+      }
+      faulty.failAfter(SimulatedDisk.NEVER);
+
+      save(store, 3);
+      store.removeAllBut(1);
+
+      faulty.crash();
+      assertThat(SnapshotNames.names(faulty))
+          .as("after an error in operation %d", operation)
+          .map(SnapshotNames::index)
+          .containsExactly(3L);
+    }
+  }
 }
