@@ -23,7 +23,8 @@ final class FreeSpace {
 
   private volatile Needs needs = Needs.NONE;
 
-  /// The free space and the reserve together, at the last [#measure].
+  /// The free space and the needed part of the reserve, at the last [#measure]. The rest of a
+  /// reserve that is too large is of no use to the log.
   private volatile long availableBytes = Long.MAX_VALUE;
 
   /// The size of the reserve; negative if it is unknown. Guarded by this object.
@@ -78,7 +79,10 @@ final class FreeSpace {
   /// It may wait for the disk, as do the methods below.
   synchronized void measure() {
     long freeBytes = disk.freeBytes();
-    availableBytes = freeBytes == Long.MAX_VALUE ? freeBytes : freeBytes + heldBytes();
+    availableBytes =
+        freeBytes == Long.MAX_VALUE
+            ? freeBytes
+            : freeBytes + Math.min(heldBytes(), needs.reserveBytes);
   }
 
   /// The space that a cleaning may take. Unless writes have stopped, they get a part of it too.
@@ -109,9 +113,9 @@ final class FreeSpace {
   /// large. The reserve stays if even that cannot fit.
   synchronized void makeRoomForLog() {
     measure();
-    long left = Math.max(0, availableBytes - valueFileBytes);
-    if (left < heldBytes() && availableBytes >= valueFileBytes / 2) {
-      resize(left);
+    long lacking = valueFileBytes - disk.freeBytes();
+    if (lacking > 0 && heldBytes() > 0 && lacking - heldBytes() <= valueFileBytes / 2) {
+      resize(Math.max(0, heldBytes() - lacking));
     }
   }
 
