@@ -185,8 +185,7 @@ public final class NodeLoop {
           applier.received(state);
         }
       } else if (input instanceof Input.Tick) {
-        snapshots.saver().setLogFull(room.isLogFull());
-        snapshots.saver().tick();
+        snapshots.saver().tick(room.isLogFull());
         snapshots.received().tick();
         snapshots.values().tick();
       }

@@ -13,4 +13,9 @@ public abstract class StateInput extends DataInputStream {
 
   /// Reads the next value if it is large. Otherwise it reads nothing, and returns null.
   public abstract @Nullable LargeValue readLarge(int length) throws IOException;
+
+  /// Reads a reference to a value. Later references to the same value give the same object.
+  public LargeValue readShared() throws IOException {
+    throw new IOException("only a checkpoint may refer to values");
+  }
 }

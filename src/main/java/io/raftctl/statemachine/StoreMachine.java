@@ -32,8 +32,8 @@ public interface StoreMachine extends StateMachine {
   /// Frees the memory of the state. [#restore] must follow before the next command.
   void discardState();
 
-  /// Continues with a state that has the same content as the current one, and takes less memory.
-  default void usePacked(State same) {}
+  /// Continues with a state that has the same content as the current one, and other blocks.
+  default void useSealed(State same) {}
 
   /// Announces the next commands, so that the machine can fetch their data into the caches of the
   /// processor. The state does not change.

@@ -237,7 +237,7 @@ public final class KeyValueStore implements StoreMachine {
   }
 
   @Override
-  public void usePacked(State same) {
+  public void useSealed(State same) {
     replace((KeySpace) same);
   }
 

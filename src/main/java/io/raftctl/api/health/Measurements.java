@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +29,12 @@ public record Measurements(
   public static final Measurements NONE = of(new JsonObject());
 
   /// @param dataBytes the size of keys and history
+  /// @param snapshotBytes as in [DiskMargin]; 0 for releases before 0.7.0
   /// @param freeBytes that of the disk; null if it is unknown
   /// @param heapUsedBytes the heap that keys and sessions take, without garbage
   public record Space(
       long dataBytes,
+      long snapshotBytes,
       @Nullable Long freeBytes,
       long heapUsedBytes,
       long heapBytes,
@@ -39,6 +42,7 @@ public record Measurements(
 
     JsonObject json() {
       return JsonData.of("dataBytes", dataBytes)
+          .and("snapshotBytes", snapshotBytes)
           .and("freeBytes", freeBytes)
           .and("heapUsedBytes", heapUsedBytes)
           .and("heapBytes", heapBytes)
@@ -48,6 +52,7 @@ public record Measurements(
     static Space of(JsonObject json) {
       return new Space(
           json.getLong("dataBytes"),
+          Objects.requireNonNullElse(Json.number(json, "snapshotBytes"), 0L),
           Json.number(json, "freeBytes"),
           json.getLong("heapUsedBytes"),
           json.getLong("heapBytes"),

@@ -14,9 +14,6 @@ import java.util.stream.Stream;
 public final class NodeFindings {
   private static final int NEARLY_FULL_PERCENT = 80;
 
-  /// A node needs this much free space for its log and its snapshots, and more with more data.
-  private static final long FREE_BYTES_MIN = 200 << 20;
-
   private static final int LEADER_CHANGES_MAX = 3;
   private static final long LAG_MAX = 100_000;
   private static final long SKEW_MILLIS_MAX = 1_000;
@@ -101,7 +98,10 @@ public final class NodeFindings {
     String remedy = "Enlarge the disk, or delete other files on it. Otherwise: " + FREE_DATA;
     if (status.details().diskFull()) {
       add(Kind.DISK_FULL, "The disk of node %s is full%s.".formatted(id, sizes), remedy);
-    } else if (free != null && free < FREE_BYTES_MIN + data / 4) {
+    } else if (free != null
+        && free
+            < DiskMargin.freeBytesMin(
+                DiskMargin.BASE_BYTES, data, measured.space().snapshotBytes())) {
       add(
           Kind.DISK_NEARLY_FULL,
           "The disk of node %s is nearly full%s.".formatted(id, sizes),

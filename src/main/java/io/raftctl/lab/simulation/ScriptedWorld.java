@@ -15,7 +15,6 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.recovery.CompetingWorkers;
 import io.raftctl.lab.simulation.recovery.ExpiringCounter;
 import io.raftctl.lab.simulation.recovery.FullDisks;
-import io.raftctl.lab.simulation.recovery.LongHistory;
 import io.raftctl.lab.simulation.recovery.LostValues;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
@@ -178,7 +177,7 @@ public final class ScriptedWorld {
       RandomGenerator random = RandomSources.of(seed, "recovery");
       new FullDisks(cluster, random).check();
       new LostValues(cluster, random).check();
-      new LongHistory(cluster, random).check();
+
       if (hasFormats(FormatVersion.RELEASE_0_6)) {
         new ExpiringCounter(cluster, random).check();
         new CompetingWorkers(cluster, random).check();

@@ -1,7 +1,7 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.node.values.ReferringOutput;
 import io.raftctl.node.values.ValueLoader;
-import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
@@ -12,6 +12,7 @@ import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.CheckpointFormat;
 import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotFormat;
@@ -40,9 +41,18 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     writeSessionsAndAccess(writer);
   }
 
-  /// Writes the sections of a checkpoint.
-  void writeCheckpoint(SnapshotWriter writer) throws IOException {
-    try (OutputStream section = ValueStore.referring(new CheckpointOutput(writer))) {
+  /// The state as a checkpoint that all members could read.
+  SnapshotStore.CheckpointBody checkpoint() {
+    boolean takesBlocks = formats() >= FormatVersion.RELEASE_0_7;
+    return new SnapshotStore.CheckpointBody(
+        takesBlocks ? CheckpointFormat.VERSION : CheckpointFormat.WITHOUT_BLOCKS,
+        writer -> writeCheckpoint(writer, takesBlocks));
+  }
+
+  private void writeCheckpoint(SnapshotWriter writer, boolean takesBlocks) throws IOException {
+    CheckpointOutput target = new CheckpointOutput(writer);
+    try (OutputStream section =
+        takesBlocks ? new ReferringOutput(target) : ReferringOutput.withoutBlocks(target)) {
       state.machine().write(section);
     }
     writeSessionsAndAccess(writer);

@@ -147,7 +147,7 @@ public final class IncomingLoader {
     try {
       if (loaded.state() != null && file.isPresent()) {
         receiver.publishAsValueFile(
-            file.getAsInt(), loaded.configuration(), loaded.state()::writeCheckpoint);
+            file.getAsInt(), loaded.configuration(), loaded.state().checkpoint());
       } else {
         receiver.publish();
       }

@@ -79,6 +79,9 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
     try {
       var loaded = snapshots.load(log.terms().base(), AppliedState.loader(machine, loader));
       loader.release();
+      if (loader.hasCopied()) {
+        values.setCopiedAtStart();
+      }
       return loaded;
     } catch (StorageException e) {
       if (!mayMakeRoom || !held().isEmpty() || !(e.getCause() instanceof NoRoomException)) {

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// A value is taken from the log if that has a copy. Otherwise, zeros stand for it while the log is
 /// applied. A command that compares the value with an equal one contains a copy, so each test for
 /// equality keeps its result. Other comparisons may not, and are reported. At the end, the keys
-/// that still have such a value are deleted, and the history is dropped if it has one.
+/// that still have such a value are deleted, and the history is dropped if it has one or a corrupt
+/// block.
 public final class SalvagedState implements Closeable {
   private final ValueReader files;
   private final AppliedState state;
@@ -126,8 +127,9 @@ public final class SalvagedState implements Closeable {
   private void findCopies(KeySpace keys, Survivor survivor) throws IOException {
     Map<LostValue, StoredValue> lost = new LinkedHashMap<>();
     keys.forEachLargePair(
+        SalvagedState::isLost,
         pair -> {
-          if (pair.largeValue() instanceof StoredValue value && value.isLost()) {
+          if (pair.largeValue() instanceof StoredValue value) {
             lost.put(LostValue.of(pair, value.place), value);
           }
         });
@@ -138,7 +140,7 @@ public final class SalvagedState implements Closeable {
   }
 
   private KeySpace withoutLostValues(KeySpace keys) {
-    keys.forEachLargePair(pair -> losesHistory |= isLost(pair));
+    keys.forEachLargeValue(value -> losesHistory |= isLost(value));
     KeySpace left = keys;
     for (KeyValue pair : keys.pairs(KeyRange.ALL)) {
       if (isLost(pair)) {
@@ -152,7 +154,11 @@ public final class SalvagedState implements Closeable {
   }
 
   private static boolean isLost(KeyValue pair) {
-    return pair.largeValue() instanceof StoredValue value && value.isLost();
+    return isLost(pair.largeValue());
+  }
+
+  private static boolean isLost(@Nullable LargeValue value) {
+    return value instanceof StoredValue stored && stored.isLost();
   }
 
   @Override
@@ -188,11 +194,31 @@ public final class SalvagedState implements Closeable {
       if (isCorrupt) {
         return copy == null ? new byte[length()] : copy.shared();
       }
-      try {
-        return files.read(place);
-      } catch (IOException e) {
-        throw StorageException.failed(e);
-      }
+      return readIntact(place);
+    }
+
+    /// The pages of a corrupt part are empty, so that commands can still read old revisions.
+    @Override
+    public LargeValue slice(int offset, int length, int checksum) {
+      return new LargeValue() {
+        @Override
+        public int length() {
+          return length;
+        }
+
+        @Override
+        public byte[] read() {
+          return isCorrupt ? new byte[0] : readIntact(place.slice(offset, length, checksum));
+        }
+      };
+    }
+  }
+
+  private byte[] readIntact(ValuePlace place) {
+    try {
+      return files.read(place);
+    } catch (IOException e) {
+      throw StorageException.failed(e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.node.space.FreeSpace;
 import io.raftctl.node.values.Cleaning;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Input;
@@ -33,7 +34,11 @@ final class SnapshotJob {
   /// @param failure the reason why there is no snapshot of this state, or null
   /// @param isCheckpointCurrent whether the newest snapshot contains no large values now
   /// @param canFreeMore whether it has freed space, and has lacked the space to clean all files
-  record Result(@Nullable IOException failure, boolean isCheckpointCurrent, boolean canFreeMore) {}
+  record Result(@Nullable IOException failure, boolean isCheckpointCurrent, boolean canFreeMore) {
+    static Result failed(IOException cause) {
+      return new Result(cause, false, false);
+    }
+  }
 
   private final AppliedState state;
   private final Plan plan;
@@ -79,9 +84,9 @@ final class SnapshotJob {
     try {
       step.run();
     } catch (IOException e) {
-      done.accept(new Result(e, false, false));
+      done.accept(Result.failed(e));
     } catch (UnreadableValueException e) {
-      done.accept(new Result(new IOException(e.getMessage(), e), false, false));
+      done.accept(Result.failed(new IOException(e.getMessage(), e)));
     }
   }
 
@@ -119,7 +124,7 @@ final class SnapshotJob {
   private void save(ValueStore.Cleaned cleaned) throws IOException {
     if (!cleaned.needed().isEmpty() && allowsCheckpoint(state)) {
       values.sync();
-      store.saveCheckpoint(state.last(), state.configuration(), state::writeCheckpoint);
+      store.saveCheckpoint(state.last(), state.configuration(), state.checkpoint());
     } else {
       var _ = store.save(state.last(), state.configuration(), state::write);
     }

@@ -1,16 +1,22 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.node.space.FreeSpace;
+import io.raftctl.node.space.SpacePolicy;
 import io.raftctl.node.values.Cleaning;
 import io.raftctl.node.values.ValueStore;
-import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
-import io.raftctl.raft.Snapshot;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.store.history.BlockCopy;
+import io.raftctl.store.history.BlockOptions;
+import io.raftctl.store.history.BlockStorage;
+import io.raftctl.store.keyspace.HistorySealing;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -18,31 +24,58 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when a node takes a snapshot, and starts a [SnapshotJob] for it. The loop's thread calls
-/// the methods, unless they say otherwise.
+/// Schedules the jobs of the thread that saves, one at a time. The loop's thread owns it. Other
+/// threads only add [events][#events], which it handles at the end of a turn.
 ///
-/// A snapshot is due when the log since the last one has the configured size, and is long enough to
-/// be worth the writes: as long as the last snapshot, or four times as long as the last checkpoint.
-/// While a peer catches up, only the first rule counts, so that a transfer has time to finish. A
-/// snapshot also **frees space** on request, or if [SpacePolicy] wants that. If the free space is
-/// too small to clean all files, such snapshots follow each other as long as they free some.
+/// | from `IDLE`, in this order | activity | afterwards |
+/// |---|---|---|
+/// | a defrag was requested, or [SpacePolicy] wants space | `COMPLETING_FILES` | a snapshot that frees space is requested |
+/// | a snapshot was requested, or is due by the [SnapshotSchedule] | `SAVING`, by a [SnapshotJob] | another one, if it could free more |
+/// | a corrupt block has a copy | `SEALING` | a checkpoint is requested |
+/// | the history is long, and the disk has space | `SEALING` | |
 ///
-/// If a snapshot cannot be written, the log stays as it was, and the node tries again. Between
-/// snapshots, the [HistoryPacker] uses the same thread.
+/// No snapshot begins while a block is being sealed. Its state would lack the block, so it would
+/// remove the block's files. If a snapshot cannot be written, the log stays as it was, and the node
+/// tries again.
 public final class SnapshotSaver {
-  /// A requested snapshot that could not be written is tried again after this time: 15 s with the
-  /// default heartbeat interval of 75 ms, which has 5 ticks.
+  /// A requested snapshot or a block that could not be written is tried again after this time: 15 s
+  /// with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 1000;
 
   /// The interval of the work that no entry causes.
   private static final int UPKEEP_TICKS = 50;
 
-  private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 4;
+  private enum Activity {
+    IDLE,
+    /// The value files that are being written are completed, so that a snapshot can clean them.
+    COMPLETING_FILES,
+    SAVING,
+    SEALING
+  }
 
-  /// The free space is measured so often while entries of the size of a value file are applied.
-  private static final int MEASUREMENTS_PER_FILE = 16;
+  private enum Request {
+    /// A snapshot, if entries were applied since the last one.
+    SNAPSHOT,
+    /// A snapshot that replaces the older ones and the log.
+    SPACE,
+    /// A checkpoint as soon as the formats allow one, even if no entry was applied.
+    CHECKPOINT
+  }
+
+  /// A requested snapshot could not be written, and none was written since.
+  ///
+  /// @param wasCheckpoint if not, the failure says nothing about the space for one
+  private record Failure(long retryTick, boolean wasCheckpoint) {}
+
+  private record Repair(BlockCopy copy, CompletableFuture<Void> done) {}
+
+  @FunctionalInterface
+  private interface Sealing {
+    UnaryOperator<KeySpace> run(KeySpace state, BlockStorage storage) throws IOException;
+  }
 
   private final NodeStorage storage;
   private final SnapshotStore store;
@@ -51,58 +84,29 @@ public final class SnapshotSaver {
   private final Consumer<String> report;
   private final FreeSpace space;
   private final SpacePolicy policy;
+  private final SnapshotSchedule schedule;
+  private final BlockOptions blockOptions;
 
   /// Null for a program, which has no commands that are known to free space.
   private final @Nullable StoreMachine keys;
 
-  private final @Nullable HistoryPacker packer;
+  /// The requests and results from other threads.
+  private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
-  /// The defragmentations for which the next turn takes the state.
-  private final Queue<CompletableFuture<Void>> defragmentations = new ConcurrentLinkedQueue<>();
+  private Activity activity = Activity.IDLE;
+  private final EnumSet<Request> requests = EnumSet.noneOf(Request.class);
+  private @Nullable Failure failure;
 
-  /// Bytes of entries applied since the last snapshot was taken.
-  private long bytes;
+  /// The defrags that wait for the completion of the files, and those that wait for the next
+  /// snapshot.
+  private final List<CompletableFuture<Void>> newDefrags = new ArrayList<>();
 
-  /// The highest value of `bytes` so far.
-  private long bytesMax;
+  private final List<CompletableFuture<Void>> defrags = new ArrayList<>();
+  private final Queue<Repair> repairs = new ArrayDeque<>();
 
-  private long unmeasuredBytes;
-
-  /// The newest snapshot and its two sizes, so that not every turn looks them up.
-  private @Nullable Snapshot measured;
-
-  private long wholeBytes;
-  private long fileBytes;
-
-  private int ticks;
-
-  /// Whether the last snapshot has replaced the log.
-  private boolean hasFreedSpace;
-
-  /// Whether the next snapshot frees space, and is due at once.
-  private volatile boolean isSpaceWanted;
-
-  private boolean isUpkeepDue;
-  private boolean isLogFull;
-  private volatile boolean saving;
-
-  /// Whether a snapshot is needed regardless of the number of bytes: one was found damaged, here or
-  /// at a peer, or the disk is full.
-  private volatile boolean wanted;
-
-  /// Whether a checkpoint is needed even if no entry was applied since the last snapshot.
-  private volatile boolean isCheckpointWanted;
-
-  /// Whether a requested snapshot could not be written, and none was written since. While `saving`
-  /// is set, only the thread that takes the snapshot changes this field; otherwise only the loop's
-  /// thread does.
-  private volatile boolean failed;
-
-  /// Whether the last snapshot could be a checkpoint. If not, its failure says nothing about the
-  /// space for one.
-  private volatile boolean wasCheckpointAllowed;
-
-  private int ticksSinceFailure;
+  private long ticks;
+  private long nextUpkeepTick = UPKEEP_TICKS;
+  private long nextSealingTick;
 
   /// @param report takes a line about a failure
   SnapshotSaver(
@@ -111,130 +115,126 @@ public final class SnapshotSaver {
       @Nullable StoreMachine keys,
       Snapshots.Environment environment,
       Consumer<String> report) {
-    this.keys = keys;
-    this.packer = keys == null ? null : new HistoryPacker(keys, values, environment.saving());
-    this.space = new FreeSpace(values.files().disk(), values.options().fileBytes());
-    this.policy = new SpacePolicy(space, values);
     this.storage = storage;
     this.store = storage.snapshots();
     this.values = values;
+    this.keys = keys;
     this.environment = environment;
     this.report = report;
-    List<Snapshot> held = store.snapshots();
-    // The start has copied the values out of a snapshot that is no checkpoint.
-    this.isCheckpointWanted = values.isUsed() && !held.isEmpty() && held.getLast().isIdentified();
+    this.space = new FreeSpace(values.files().disk(), values.options());
+    this.policy = new SpacePolicy(space, values);
+    this.schedule = new SnapshotSchedule(storage, values, space, keys);
+    this.blockOptions = values.options().blocks();
+    if (values.hasCopiedAtStart()) {
+      requests.add(Request.CHECKPOINT);
+    }
   }
 
-  /// Counts the bytes of applied entries and takes a snapshot if one is due.
+  /// Ends a turn: counts the bytes of its applied entries, and begins the next job if one is due.
   ///
   /// @param state requests the current state; the answer is null if there is none
   public void applied(
       long newBytes,
       BooleanSupplier isPeerCatchingUp,
       Consumer<Consumer<@Nullable AppliedState>> state) {
-    bytes += newBytes;
     if (newBytes > 0) {
       policy.entriesApplied();
-      measureSpaceAfter(newBytes);
+      schedule.entriesApplied(newBytes);
     }
-    if (saving || (packer != null && !packer.tryFinish())) {
+    handleEvents();
+    if (activity != Activity.IDLE) {
       return;
     }
-
-    measureNewest();
+    schedule.measureNewest();
     boolean needsSpace = policy.isUrgent();
-    if (isUpkeepDue) {
-      isUpkeepDue = false;
+    if (ticks >= nextUpkeepTick) {
+      nextUpkeepTick = ticks + UPKEEP_TICKS;
       upkeep(state);
       needsSpace |=
           keys != null && policy.wantsSnapshot((KeySpace) keys.state(), keys.lastBulkDeletion());
     }
-    if (needsSpace && !isSpaceWanted) {
-      saving = true;
-      afterCompletingFiles(
-          () -> {
-            isSpaceWanted = true;
-            saving = false;
-          });
-    } else if (wanted || isSpaceWanted || !defragmentations.isEmpty() || isDue(isPeerCatchingUp)) {
-      beginJob(state);
-    } else if (packer != null && !space.isNearlyFull()) {
-      packer.startIfDue();
+    if (!newDefrags.isEmpty() || (needsSpace && !requests.contains(Request.SPACE))) {
+      completeFiles();
+    } else if (requests.contains(Request.SNAPSHOT)
+        || requests.contains(Request.SPACE)
+        || schedule.isDue(isPeerCatchingUp)) {
+      beginSnapshot(state);
+    } else if (keys != null) {
+      sealIfDue(keys);
     }
   }
 
-  private void measureSpaceAfter(long newBytes) {
-    unmeasuredBytes += newBytes;
-    if (unmeasuredBytes >= values.options().fileBytes() / MEASUREMENTS_PER_FILE) {
-      unmeasuredBytes = 0;
-      planSpace();
-      if (space.isWatched()) {
-        values.execute(space::measure);
-      }
+  /// Counts a tick, and repeats a request that failed a while ago.
+  ///
+  /// @param isLogFull see [io.raftctl.node.space.DiskSpaceGuard#isLogFull]
+  public void tick(boolean isLogFull) {
+    ticks++;
+    policy.tick(
+        activity == Activity.SAVING
+            || activity == Activity.COMPLETING_FILES
+            || requests.contains(Request.SPACE),
+        isLogFull);
+    if (policy.isLogOverdue()) {
+      environment.inbox().accept(new Input.CompactLog());
+    }
+    if (failure != null && ticks >= failure.retryTick && activity != Activity.SAVING) {
+      failure = null;
+      requests.add(Request.SNAPSHOT);
     }
   }
 
-  private void planSpace() {
-    bytesMax = Math.max(bytesMax, bytes);
-    if (keys != null) {
-      space.plan(Math.max(bytesMax, storedBytes()), checkpointBytes());
+  private void handleEvents() {
+    for (Runnable event = events.poll(); event != null; event = events.poll()) {
+      event.run();
     }
   }
 
-  /// The size of the newest snapshot without large values, which a restored one still contains.
-  private long checkpointBytes() {
-    return fileBytes == wholeBytes ? Math.max(0, fileBytes - values.files().bytes()) : fileBytes;
+  /// Adds an event, and causes a turn.
+  private void post(Runnable event) {
+    events.add(event);
+    values.wakeLoop();
   }
 
-  private long storedBytes() {
-    return values.files().bytes() + fileBytes;
+  /// Requests a snapshot. It is taken at the end of a turn, if entries were applied since the last
+  /// one. Any thread may call this.
+  public void want() {
+    events.add(() -> requests.add(Request.SNAPSHOT));
   }
 
-  private void beginJob(Consumer<Consumer<@Nullable AppliedState>> state) {
-    List<CompletableFuture<Void>> defragmented = new ArrayList<>();
-    while (!defragmentations.isEmpty()) {
-      defragmented.add(defragmentations.remove());
-    }
-    Cleaning cleaning = defragmented.isEmpty() ? policy.cleaning() : Cleaning.THOROUGH;
-    hasFreedSpace = isSpaceWanted || cleaning != Cleaning.SPARSE;
-    var plan =
-        new SnapshotJob.Plan(
-            values.beginRound(), cleaning, hasFreedSpace, isCheckpointWanted, fileBytes);
-    boolean isRequested = wanted || space.isLow();
-    policy.jobBegins(hasFreedSpace);
-    saving = true;
-    wanted = false;
-    isSpaceWanted = false;
-    bytes = 0;
-    state.accept(now -> save(now, plan, result -> ended(result, isRequested, defragmented)));
-  }
-
-  private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
-    if (isCheckpointWanted && !(failed && wasCheckpointAllowed)) {
-      state.accept(now -> wanted |= now != null && SnapshotJob.allowsCheckpoint(now));
-    }
-    if (values.files().canFreeSpace()) {
-      environment.saving().execute(this::removeUnusedValues); // Their last reader has ended.
-    }
-    boolean wasWatched = space.isWatched();
-    planSpace();
-    if (wasWatched || space.isWatched()) {
-      // Another snapshot would free nothing, and a deletion has to enter the log first.
-      boolean needsSegment = isLogFull && bytes == 0 && !failed && !wanted;
-      environment.saving().execute(needsSegment ? space::makeRoomForLog : this::restoreReserve);
+  /// Requests a snapshot if the newest one [is outdated][SnapshotSchedule#isOutdated].
+  void wantRecent() {
+    if (schedule.isOutdated()) {
+      requests.add(Request.SNAPSHOT);
     }
   }
 
-  private void restoreReserve() {
-    if (space.isLow()) {
-      var _ = storage.log().removeSpares();
-    }
-    space.restoreReserve();
+  /// Requests a checkpoint as soon as the formats allow one. Any thread may call this.
+  void wantCheckpoint() {
+    events.add(() -> requests.add(Request.CHECKPOINT));
   }
 
-  /// See [io.raftctl.node.space.DiskSpaceGuard#isLogFull].
-  public void setLogFull(boolean isFull) {
-    isLogFull = isFull;
+  /// Frees all disk space that the current state does not need: old values, the older snapshot, and
+  /// the log. Any thread may call this.
+  ///
+  /// @return fails with an [IOException] if the disk is too full for that
+  public CompletableFuture<Void> defragment() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    post(() -> newDefrags.add(done));
+    return done;
+  }
+
+  /// Replaces a corrupt block by a complete copy. Any thread may call this.
+  ///
+  /// @return fails with an [IOException] if the disk is too full for that
+  public CompletableFuture<Void> repair(BlockCopy copy) {
+    Repair repair = new Repair(copy, new CompletableFuture<>());
+    post(() -> repairs.add(repair));
+    return repair.done;
+  }
+
+  /// See [FreeSpace#snapshotBytes]. Any thread may call this.
+  public long snapshotBytes() {
+    return space.snapshotBytes();
   }
 
   /// Whether writes that add data have to wait, or are refused.
@@ -254,94 +254,191 @@ public final class SnapshotSaver {
 
   /// Whether a snapshot that lacks so much space would fit without the node's own state.
   boolean isStateInTheWay(long missingBytes) {
-    return space.isLow() && missingBytes <= storedBytes() + bytes;
+    return space.isLow() && missingBytes <= schedule.storedBytes() + schedule.logBytes();
   }
 
-  private void measureNewest() {
-    List<Snapshot> held = store.snapshots();
-    if (held.isEmpty()) {
-      // A reserve for a removed snapshot would take the space of the next one.
-      measured = null;
-      wholeBytes = 0;
-      fileBytes = 0;
-    } else if (!held.getLast().equals(measured)) {
-      measured = held.getLast();
-      wholeBytes = store.wholeBytes(measured);
-      fileBytes = store.fileBytes(measured);
+  private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
+    if (requests.contains(Request.CHECKPOINT) && (failure == null || !failure.wasCheckpoint)) {
+      state.accept(
+          now -> {
+            if (now != null && SnapshotJob.allowsCheckpoint(now)) {
+              want();
+            }
+          });
+      handleEvents();
+    }
+    if (values.files().canFreeSpace()) {
+      environment.saving().execute(this::removeUnusedValues); // Their last reader has ended.
+    }
+    boolean wasWatched = space.isWatched();
+    schedule.planSpace();
+    if (wasWatched || space.isWatched()) {
+      // Another snapshot would free nothing, and a deletion has to enter the log first.
+      boolean isLogShortest = schedule.logBytes() == 0 && failure == null;
+      boolean needsSegment =
+          policy.isLogFull() && isLogShortest && !requests.contains(Request.SNAPSHOT);
+      environment.saving().execute(needsSegment ? space::makeRoomForLog : this::restoreReserve);
     }
   }
 
-  private boolean isDue(BooleanSupplier isPeerCatchingUp) {
-    if (bytes >= Math.max(values.options().fileBytes() / 2, fileBytes)
-        && space.isNearlyFull()
-        && (space.isLow() || !isPeerCatchingUp.getAsBoolean())) {
-      return true;
+  private void restoreReserve() {
+    if (space.isLow()) {
+      var _ = storage.log().removeSpares();
     }
-    if (bytes < storage.snapshotBytes() || store.snapshots().isEmpty()) {
-      return bytes >= storage.snapshotBytes();
-    }
-    return bytes >= wholeBytes
-        || (bytes >= LOG_BYTES_PER_CHECKPOINT_BYTE * fileBytes && !isPeerCatchingUp.getAsBoolean());
+    space.restoreReserve();
   }
 
-  /// Counts a tick, and repeats a request that failed a while ago.
-  public void tick() {
-    isUpkeepDue |= ++ticks % UPKEEP_TICKS == 0;
-    policy.tick(saving || isSpaceWanted);
-    if (packer != null) {
-      packer.tick();
-    }
-    if (hasFreedSpace && policy.isLogOverdue()) {
-      environment.inbox().accept(new Input.CompactLog());
-    }
-    ticksSinceFailure = failed && !saving ? ticksSinceFailure + 1 : 0;
-    if (ticksSinceFailure >= RETRY_TICKS) {
-      failed = false;
-      wanted = true;
+  private void removeUnusedValues() {
+    try {
+      values.files().removeUnused();
+    } catch (IOException e) {
+      report.accept("cannot remove old values: " + e.getMessage());
     }
   }
 
-  /// Requests a snapshot. It is taken at the end of a turn, if entries were applied since the last
-  /// one. Any thread may call this.
-  public void want() {
-    wanted = true;
-  }
-
-  /// Requests a snapshot if the log since the newest one is longer than its file. Writing it then
-  /// takes less time than a new member would need for these entries.
-  void wantRecent() {
-    List<Snapshot> held = store.snapshots();
-    if (!held.isEmpty() && bytes > store.fileBytes(held.getLast())) {
-      wanted = true;
-    }
-  }
-
-  /// Requests a checkpoint as soon as the formats allow one. Any thread may call this.
-  void wantCheckpoint() {
-    isCheckpointWanted = true;
-  }
-
-  /// Frees all disk space that the current state does not need: old values, the older snapshot, and
-  /// the log. Any thread may call this.
-  ///
-  /// @return fails with an [IOException] if the disk is too full for that
-  public CompletableFuture<Void> defragment() {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    afterCompletingFiles(() -> defragmentations.add(done));
-    return done;
-  }
-
-  /// Lets the next snapshot clean the value files that are being written too.
-  private void afterCompletingFiles(Runnable next) {
+  private void completeFiles() {
+    activity = Activity.COMPLETING_FILES;
+    defrags.addAll(newDefrags);
+    newDefrags.clear();
     environment
         .saving()
         .execute(
             () -> {
               var _ = storage.log().removeSpares();
               values.completeFiles();
-              next.run();
-              values.wakeLoop();
+              post(this::filesCompleted);
             });
+  }
+
+  private void filesCompleted() {
+    activity = Activity.IDLE;
+    requests.add(Request.SPACE);
+  }
+
+  private void beginSnapshot(Consumer<Consumer<@Nullable AppliedState>> state) {
+    activity = Activity.SAVING;
+    Cleaning cleaning = defrags.isEmpty() ? policy.cleaning() : Cleaning.THOROUGH;
+    boolean freesSpace = requests.remove(Request.SPACE) || cleaning != Cleaning.SPARSE;
+    boolean isRequested = requests.remove(Request.SNAPSHOT) || space.isLow();
+    var plan =
+        new SnapshotJob.Plan(
+            values.beginRound(),
+            cleaning,
+            freesSpace,
+            requests.contains(Request.CHECKPOINT),
+            schedule.fileBytes());
+    policy.jobBegins(freesSpace);
+    schedule.snapshotBegins();
+    state.accept(
+        now -> {
+          if (now == null) {
+            post(
+                () ->
+                    snapshotEnded(
+                        SnapshotJob.Result.failed(
+                            new IOException("the node is loading a snapshot")),
+                        isRequested,
+                        false));
+          } else {
+            new SnapshotJob(
+                    now,
+                    plan,
+                    store,
+                    values,
+                    space,
+                    environment,
+                    result -> jobEnded(now, result, isRequested))
+                .start();
+          }
+        });
+  }
+
+  /// Called on the thread that saves.
+  private void jobEnded(AppliedState state, SnapshotJob.Result result, boolean isRequested) {
+    IOException cause = result.failure();
+    if (cause != null) {
+      report.accept(
+          "cannot write the snapshot at " + state.last().index() + ": " + cause.getMessage());
+    }
+    if (cause instanceof NoRoomException && storage.log().removeSpares()) {
+      want();
+    }
+    if (space.isReserveInUse()) {
+      space.restoreReserve();
+    }
+    space.measure();
+    post(() -> snapshotEnded(result, isRequested, SnapshotJob.allowsCheckpoint(state)));
+  }
+
+  /// @param isRequested whether the snapshot is retried after a failure
+  private void snapshotEnded(
+      SnapshotJob.Result result, boolean isRequested, boolean wasCheckpoint) {
+    activity = Activity.IDLE;
+    IOException cause = result.failure();
+    boolean isRetried = cause != null && (isRequested || failure != null);
+    failure = isRetried ? new Failure(ticks + RETRY_TICKS, wasCheckpoint) : null;
+    if (result.isCheckpointCurrent()) {
+      requests.remove(Request.CHECKPOINT);
+    }
+    if (result.canFreeMore()) {
+      requests.add(Request.SPACE);
+    } else {
+      defrags.forEach(done -> complete(done, cause));
+      defrags.clear();
+    }
+  }
+
+  private void sealIfDue(StoreMachine machine) {
+    Repair repair = repairs.poll();
+    if (repair != null) {
+      seal(
+          machine,
+          (state, blocks) -> HistorySealing.replace(state, repair.copy, blocks),
+          cause -> {
+            requests.add(Request.CHECKPOINT);
+            complete(repair.done, cause);
+          });
+    } else if (ticks >= nextSealingTick && !space.isLow()) {
+      if (HistorySealing.isDue((KeySpace) machine.state(), blockOptions)) {
+        seal(
+            machine,
+            HistorySealing::seal,
+            cause -> nextSealingTick = cause == null ? ticks : ticks + RETRY_TICKS);
+      } else {
+        nextSealingTick = ticks + 1;
+      }
+    }
+  }
+
+  /// @param ended gets null, or the reason why the block could not be written
+  private void seal(StoreMachine machine, Sealing sealing, Consumer<@Nullable IOException> ended) {
+    activity = Activity.SEALING;
+    KeySpace state = (KeySpace) machine.state();
+    environment
+        .saving()
+        .execute(
+            () -> {
+              try {
+                UnaryOperator<KeySpace> change = sealing.run(state, values.blocks());
+                space.measure();
+                post(
+                    () -> {
+                      activity = Activity.IDLE;
+                      machine.useSealed(change.apply((KeySpace) machine.state()));
+                      ended.accept(null);
+                    });
+              } catch (IOException diskFull) {
+                post(
+                    () -> {
+                      activity = Activity.IDLE;
+                      ended.accept(diskFull);
+                    });
+              }
+            });
+  }
+
+  private static void complete(CompletableFuture<Void> request, @Nullable IOException cause) {
+    var _ = cause == null ? request.complete(null) : request.completeExceptionally(cause);
   }
 
   /// Removes the snapshots before an index, and the values of the state that the node has just
@@ -368,65 +465,5 @@ public final class SnapshotSaver {
       report.accept("cannot remove old snapshots: " + e.getMessage());
     }
     environment.inbox().accept(new Input.SnapshotsHeld(store.snapshots()));
-  }
-
-  private void save(
-      @Nullable AppliedState state, SnapshotJob.Plan plan, Consumer<SnapshotJob.Result> done) {
-    if (state == null) {
-      done.accept(
-          new SnapshotJob.Result(new IOException("the node is loading a snapshot"), false, false));
-      return;
-    }
-    wasCheckpointAllowed = SnapshotJob.allowsCheckpoint(state);
-    Consumer<SnapshotJob.Result> finish =
-        result -> {
-          IOException failure = result.failure();
-          if (failure != null) {
-            reportFailure(state.last(), failure);
-          }
-          if (space.isReserveInUse()) {
-            space.restoreReserve();
-          }
-          space.measure();
-        };
-    new SnapshotJob(state, plan, store, values, space, environment, finish.andThen(done)).start();
-  }
-
-  private void reportFailure(EntryId last, IOException failure) {
-    report.accept("cannot write the snapshot at " + last.index() + ": " + failure.getMessage());
-    if (failure instanceof NoRoomException && storage.log().removeSpares()) {
-      wanted = true;
-    }
-  }
-
-  /// @param isRequested whether the snapshot is retried after a failure
-  /// @param defragmented the requests that it answers; usually none
-  private void ended(
-      SnapshotJob.Result result, boolean isRequested, List<CompletableFuture<Void>> defragmented) {
-    IOException failure = result.failure();
-    failed = failure != null && (isRequested || failed);
-    if (result.isCheckpointCurrent()) {
-      isCheckpointWanted = false;
-    }
-    if (result.canFreeMore()) {
-      defragmentations.addAll(defragmented);
-      defragmented.clear();
-      isSpaceWanted = true;
-    }
-    saving = false;
-    if (isSpaceWanted) {
-      values.wakeLoop();
-    }
-    for (CompletableFuture<Void> request : defragmented) {
-      var _ = failure == null ? request.complete(null) : request.completeExceptionally(failure);
-    }
-  }
-
-  private void removeUnusedValues() {
-    try {
-      values.files().removeUnused();
-    } catch (IOException e) {
-      report.accept("cannot remove old values: " + e.getMessage());
-    }
   }
 }

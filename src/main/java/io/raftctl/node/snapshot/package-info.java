@@ -8,8 +8,8 @@
 ///
 /// Read [io.raftctl.node.snapshot.SnapshotSaver] and [io.raftctl.node.snapshot.Snapshots], then
 /// [io.raftctl.node.snapshot.AppliedState], the content of a snapshot, and
-/// [io.raftctl.node.snapshot.NodeStorage] for the start of a node. `SpacePolicy` explains how a
-/// node frees a disk that fills.
+/// [io.raftctl.node.snapshot.NodeStorage] for the start of a node.
+/// [io.raftctl.node.space.SpacePolicy] explains how a node frees a disk that fills.
 ///
 /// This package starts no thread: the caller passes the executors, so that the simulator runs the
 /// same code.

@@ -1,9 +1,11 @@
 package io.raftctl.node.values;
 
+import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.values.CorruptValueException;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.storage.values.ValuePlace;
+import io.raftctl.store.history.HistoryBlock;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
@@ -32,9 +34,7 @@ public final class CorruptValues {
   /// The files whose other values were read since their first corrupt one was found.
   private final Set<Integer> checkedFiles = new ConcurrentSkipListSet<>();
 
-  /// Those of `checkedFiles` whose small values were not all read.
-  private final Set<Integer> unfinishedFiles = new ConcurrentSkipListSet<>();
-
+  private volatile boolean isStarted;
   private final AtomicLong changes = new AtomicLong();
   private final AtomicLong repaired = new AtomicLong();
 
@@ -63,10 +63,21 @@ public final class CorruptValues {
   /// Requests the repair of a value. Only the first of several corrupt values is logged.
   public void found(CorruptValueException corrupt) {
     boolean isFirst = places.isEmpty();
-    if (places.add(corrupt.place())) {
+    if (corrupt.place() instanceof ValuePlace place && places.add(place)) {
       if (isFirst) {
         environment.log().warn(String.valueOf(corrupt.getMessage()));
       }
+      if (isStarted) {
+        environment.foundCorrupt().run();
+      }
+    }
+  }
+
+  /// Requests the repair of the values that the start has found corrupt. Before that, the node has
+  /// no state to repair.
+  void start() {
+    isStarted = true;
+    if (!places.isEmpty()) {
       environment.foundCorrupt().run();
     }
   }
@@ -87,65 +98,70 @@ public final class CorruptValues {
 
   /// Reads the values that share a file with a corrupt one, once. If the file is lost, they can
   /// then be repaired together, instead of one at a time whenever a command waits for it.
-  ///
-  /// @param foundMax once so many values are corrupt, small ones are left for the next call
-  public void checkNeighbours(KeySpace keys, int foundMax) {
+  public void checkNeighbours(KeySpace keys) {
     Set<Integer> affected = new TreeSet<>();
     places.forEach(place -> affected.add(place.file()));
     checkedFiles.retainAll(affected);
     affected.removeAll(checkedFiles);
-    affected.addAll(unfinishedFiles);
-    unfinishedFiles.clear();
     checkedFiles.addAll(affected);
     if (!affected.isEmpty()) {
       keys.forEachLargeValue(
           value -> {
-            if (value instanceof DiskValue stored && affected.contains(stored.file())) {
-              checkOrPostpone(stored, foundMax);
+            if (value instanceof SingleValue stored && affected.contains(stored.file())) {
+              stored.check();
             }
           });
     }
   }
 
-  private void checkOrPostpone(DiskValue value, int foundMax) {
-    if (value.isSmall() && places.size() >= foundMax) {
-      unfinishedFiles.add(value.file());
-    } else {
-      value.check();
+  /// @param pairs those with corrupt values, except the ones that only a corrupt block has
+  public record Corruption(List<KeyValue> pairs, List<HistoryBlock> blocks) {}
+
+  /// The corrupt parts of the newest state. Other corrupt values are forgotten. It takes time for
+  /// each key.
+  public Corruption in(Supplier<KeySpace> newest) {
+    NavigableSet<ValuePlace> unneeded = new TreeSet<>(places);
+    KeySpace keys = newest.get();
+    List<HistoryBlock> blocks =
+        keys.blocks().stream().filter(block -> isCorrupt(block, unneeded)).toList();
+    List<KeyValue> pairs = new ArrayList<>();
+    keys.forEachLargePair(
+        value ->
+            value instanceof SingleValue stored
+                && stored.isWritten()
+                && unneeded.remove(stored.place()),
+        pairs::add);
+    unneeded.forEach(this::forget);
+    return new Corruption(pairs, blocks);
+  }
+
+  /// Removes the places from `unneeded` that lie in corrupt parts of a block. It reads these parts
+  /// again, because an error may have been temporary.
+  private boolean isCorrupt(HistoryBlock block, NavigableSet<ValuePlace> unneeded) {
+    boolean isCorrupt = false;
+    for (LargeValue part : block.parts()) {
+      ValuePlace whole = ((SingleValue) part).place();
+      Set<ValuePlace> inPart = unneeded.subSet(whole, whole.slice(whole.length(), 0, 0));
+      if (!inPart.isEmpty() && !isIntact(whole)) {
+        inPart.clear();
+        isCorrupt = true;
+      }
+    }
+    return isCorrupt;
+  }
+
+  private boolean isIntact(ValuePlace place) {
+    try {
+      var _ = files.reader().open(place);
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 
-  /// Whether values are corrupt, or [#checkNeighbours] has left some.
-  public boolean needsRepair() {
-    return !places.isEmpty() || !unfinishedFiles.isEmpty();
-  }
-
-  /// The awaited ones of some pairs, then the large ones, and then at most so many small ones.
-  public List<KeyValue> mostUrgent(List<KeyValue> pairs, int smallMax) {
-    List<KeyValue> others = new ArrayList<>(pairs);
-    List<KeyValue> urgent = takeAwaited(others);
-    others.stream().filter(pair -> !valueOf(pair).isSmall()).forEach(urgent::add);
-    others.stream().filter(pair -> valueOf(pair).isSmall()).limit(smallMax).forEach(urgent::add);
-    return urgent;
-  }
-
-  /// The pairs with corrupt values in the newest state. Other corrupt values are forgotten. It
-  /// takes time for each key.
-  public List<KeyValue> in(Supplier<KeySpace> newest) {
-    NavigableSet<ValuePlace> unneeded = new TreeSet<>(places);
-    List<KeyValue> found = new ArrayList<>();
-    newest
-        .get()
-        .forEachLargePair(
-            pair -> {
-              if (pair.largeValue() instanceof DiskValue value
-                  && value.isWritten()
-                  && unneeded.remove(value.place())) {
-                found.add(pair);
-              }
-            });
-    unneeded.forEach(this::forget);
-    return found;
+  /// Called after a block was replaced. It counts as one value.
+  public void countRepairedBlock() {
+    repaired.incrementAndGet();
   }
 
   /// Removes the pairs from a list that a reader has needed since the last call, and returns them.
@@ -163,13 +179,11 @@ public final class CorruptValues {
   /// @return whether it is intact
   public boolean recheck(KeyValue pair) {
     ValuePlace place = placeOf(pair);
-    try {
-      var _ = files.reader().open(place);
-    } catch (IOException e) {
-      return false;
+    boolean isIntact = isIntact(place);
+    if (isIntact) {
+      forget(place);
     }
-    forget(place);
-    return true;
+    return isIntact;
   }
 
   /// Overwrites the corrupt value of a pair with a copy. It waits for the disk, and
@@ -193,11 +207,7 @@ public final class CorruptValues {
   }
 
   private static ValuePlace placeOf(KeyValue pair) {
-    return valueOf(pair).place();
-  }
-
-  private static DiskValue valueOf(KeyValue pair) {
-    return (DiskValue) Objects.requireNonNull(pair.largeValue());
+    return ((SingleValue) Objects.requireNonNull(pair.largeValue())).place();
   }
 
   private void forget(ValuePlace place) {

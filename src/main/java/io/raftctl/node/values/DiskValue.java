@@ -11,8 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A value that belongs into a value file, and may move to another one. All versions of the store
-/// share its place, so a move changes none of them.
+/// Reads a value that belongs into a value file, and may move to another one meanwhile.
 abstract class DiskValue implements LargeValue {
   private final ValueStore store;
   private final int length;
@@ -25,12 +24,8 @@ abstract class DiskValue implements LargeValue {
   /// The content until it is written; null afterwards.
   abstract byte @Nullable [] unwritten();
 
-  /// The number of the file in the upper half, and the offset in the lower one.
-  abstract long position();
-
-  abstract int checksum();
-
-  abstract void setPlace(long position, int checksum);
+  /// Valid once the value is written.
+  abstract ValuePlace place();
 
   @Override
   public int length() {
@@ -38,7 +33,7 @@ abstract class DiskValue implements LargeValue {
   }
 
   /// Only old revisions have small values in files.
-  boolean isSmall() {
+  private boolean isSmall() {
     return length <= store.options().smallBytesMax();
   }
 
@@ -46,20 +41,9 @@ abstract class DiskValue implements LargeValue {
     return unwritten() == null;
   }
 
-  /// The number of its file; 0 until it is written.
-  int file() {
-    return (int) (position() >>> Integer.SIZE);
-  }
-
-  ValuePlace place() {
-    assert isWritten() : "only a written value has a place";
-    long now = position();
-    return new ValuePlace((int) (now >>> Integer.SIZE), (int) now, length, checksum());
-  }
-
-  /// Called once the value can be read at this place.
-  void moveTo(ValuePlace place) {
-    setPlace((long) place.file() << Integer.SIZE | place.offset(), place.checksum());
+  @Override
+  public LargeValue slice(int offset, int count, int checksum) {
+    return new Slice(this, offset, count, checksum);
   }
 
   @Override
@@ -122,6 +106,30 @@ abstract class DiskValue implements LargeValue {
           throw store.corrupt().failed(place, e, isAwaited);
         }
       }
+    }
+  }
+
+  /// Some bytes of a written value, which move with it.
+  private static final class Slice extends DiskValue {
+    private final DiskValue whole;
+    private final int offset;
+    private final int checksum;
+
+    Slice(DiskValue whole, int offset, int length, int checksum) {
+      super(whole.store, length);
+      this.whole = whole;
+      this.offset = offset;
+      this.checksum = checksum;
+    }
+
+    @Override
+    byte @Nullable [] unwritten() {
+      return null;
+    }
+
+    @Override
+    ValuePlace place() {
+      return whole.place().slice(offset, length(), checksum);
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 final class ValueBatch {
   private final ValueWriter writer;
   private final long bytesMax;
-  private final List<DiskValue> values = new ArrayList<>();
+  private final List<SingleValue> values = new ArrayList<>();
   private final List<byte[]> contents = new ArrayList<>();
   private long bytes;
 
@@ -20,12 +20,12 @@ final class ValueBatch {
   }
 
   /// Whether this value belongs into the next batch. An empty batch takes a value of any length.
-  boolean isTooFullFor(DiskValue value) {
+  boolean isTooFullFor(SingleValue value) {
     return bytes > 0 && bytes + value.length() > bytesMax;
   }
 
   /// Writes the earlier values first if the batch is full.
-  void add(DiskValue value, byte[] content) throws NoRoomException {
+  void add(SingleValue value, byte[] content) throws NoRoomException {
     if (isTooFullFor(value)) {
       write();
     }

@@ -43,10 +43,10 @@ final class ValueCleaner {
   /// Values that have survived a cleaning change seldom, so they get files of their own.
   private final ValueWriter writer;
 
-  /// The values of a state. A list of them would take as much memory as a packed history does.
+  /// The values of a state. A list of them would take much memory.
   @FunctionalInterface
   interface LiveValues {
-    void forEach(Consumer<DiskValue> action);
+    void forEach(Consumer<SingleValue> action);
   }
 
   private record Usage(int file, long bytes, long liveBytes) {
@@ -112,7 +112,7 @@ final class ValueCleaner {
 
   /// @return the last value that remains in the file; null if none does
   private @Nullable ValuePlace emptyEnd(LiveValues live, int file, long budgetBytes) {
-    List<DiskValue> values = inFileOrder(live, number -> number == file);
+    List<SingleValue> values = inFileOrder(live, number -> number == file);
     int kept = values.size();
     for (long bytesLeft = budgetBytes;
         kept > 0 && values.get(kept - 1).length() <= bytesLeft;
@@ -121,22 +121,22 @@ final class ValueCleaner {
     }
     move(values.subList(kept, values.size()));
     return values.reversed().stream()
-        .map(DiskValue::place)
+        .map(SingleValue::place)
         .filter(place -> place.file() == file)
         .findFirst()
         .orElse(null);
   }
 
   /// The values of some files, in the order in which the operating system reads ahead.
-  private static List<DiskValue> inFileOrder(LiveValues live, IntPredicate isChosen) {
-    List<DiskValue> chosen = new ArrayList<>();
+  private static List<SingleValue> inFileOrder(LiveValues live, IntPredicate isChosen) {
+    List<SingleValue> chosen = new ArrayList<>();
     live.forEach(
         value -> {
           if (isChosen.test(value.file())) {
             chosen.add(value);
           }
         });
-    return chosen.stream().distinct().sorted(Comparator.comparing(DiskValue::place)).toList();
+    return chosen.stream().distinct().sorted(Comparator.comparing(SingleValue::place)).toList();
   }
 
   private static SortedMap<Integer, Long> liveBytes(LiveValues live) {
@@ -183,11 +183,11 @@ final class ValueCleaner {
     return usages.map(Usage::file).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private void move(List<DiskValue> values) {
+  private void move(List<SingleValue> values) {
     ValueBatch batch = new ValueBatch(writer, options);
 
     try {
-      for (DiskValue value : values) {
+      for (SingleValue value : values) {
         addIfIntact(value, batch);
       }
       batch.write();
@@ -196,7 +196,7 @@ final class ValueCleaner {
     }
   }
 
-  private static void addIfIntact(DiskValue value, ValueBatch batch) throws NoRoomException {
+  private static void addIfIntact(SingleValue value, ValueBatch batch) throws NoRoomException {
     try {
       batch.add(value, value.read());
     } catch (UnreadableValueException e) {

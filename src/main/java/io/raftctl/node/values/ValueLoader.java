@@ -6,8 +6,8 @@ import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.snapshot.CheckpointInput;
 import io.raftctl.storage.snapshot.SnapshotReader;
-import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
+import io.raftctl.store.history.BlockStorage;
 import io.raftctl.store.request.FieldFormat;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the large values out of the heap while a snapshot is read. A checkpoint refers to them.
 /// Any other snapshot contains them, and they are copied to new value files, unless the snapshot's
-/// file becomes a value file itself ([#leaveValuesInPlace]).
+/// file becomes a value file itself ([#leaveValuesInPlace]). A long history is sealed into new
+/// value files too.
 ///
 /// One thread reads. Afterwards any thread calls [#release] or [#discard].
 public final class ValueLoader {
@@ -26,6 +27,7 @@ public final class ValueLoader {
   private final List<Integer> newFiles = new ArrayList<>();
   private final ValueWriter writer;
   private final ValueBatch batch;
+  private final BlockFiles blocks;
   private boolean leavesValuesInPlace;
 
   /// The number that the snapshot's file gets as a value file; 0 while no value has remained in it.
@@ -35,6 +37,7 @@ public final class ValueLoader {
     this.store = store;
     this.writer = new ValueWriter(store.files(), store.options().fileBytes(), newFiles::add);
     this.batch = new ValueBatch(writer, store.options());
+    this.blocks = new BlockFiles(store, writer);
   }
 
   /// Copies only the values that lie in several chunks of the snapshot.
@@ -54,40 +57,53 @@ public final class ValueLoader {
       throws IOException {
     StateMachine.State state =
         machine.readMachine(
-            reader.isCheckpoint()
-                ? new ReferringInput(new CheckpointInput(section), this::valueAt)
-                : containing(reader, section));
+            reader.isCheckpoint() ? new OfCheckpoint(section) : new OfSnapshot(reader, section));
     batch.write();
     writer.completeFile();
     return state;
   }
 
-  private LargeValue valueAt(ValuePlace place) {
-    DiskValue value = new SingleValue(store, place);
-    store.loaded(value, true);
-    return value;
+  private final class OfCheckpoint extends ReferringInput implements BlockStorage.Source {
+    OfCheckpoint(InputStream section) {
+      super(new CheckpointInput(section), store::storedAt);
+    }
+
+    @Override
+    public BlockStorage blocks() {
+      return blocks;
+    }
   }
 
-  private StateInput containing(SnapshotReader reader, InputStream section) {
-    return new StateInput(section) {
-      @Override
-      public @Nullable LargeValue readLarge(int length) throws IOException {
-        if (length <= store.options().smallBytesMax()) {
-          return null;
-        }
-        DiskValue value = leavesValuesInPlace ? inPlace(reader, length) : null;
-        if (value == null) {
-          byte[] content = FieldFormat.bytes(length, this).shared();
-          value = new SingleValue(store, content);
-          batch.add(value, content);
-        }
-        store.loaded(value, false);
-        return value;
+  private final class OfSnapshot extends StateInput implements BlockStorage.Source {
+    private final SnapshotReader reader;
+
+    OfSnapshot(SnapshotReader reader, InputStream section) {
+      super(section);
+      this.reader = reader;
+    }
+
+    @Override
+    public @Nullable LargeValue readLarge(int length) throws IOException {
+      if (length <= store.options().smallBytesMax()) {
+        return null;
       }
-    };
+      SingleValue value = leavesValuesInPlace ? inPlace(reader, length) : null;
+      if (value == null) {
+        byte[] content = FieldFormat.bytes(length, this).shared();
+        value = new SingleValue(store, content);
+        batch.add(value, content);
+      }
+      store.setUsed();
+      return value;
+    }
+
+    @Override
+    public BlockStorage blocks() {
+      return blocks;
+    }
   }
 
-  private @Nullable DiskValue inPlace(SnapshotReader reader, int length) {
+  private @Nullable SingleValue inPlace(SnapshotReader reader, int length) {
     if (!reader.hasInOneChunk(length)) {
       return null;
     }
@@ -98,7 +114,8 @@ public final class ValueLoader {
     return new SingleValue(store, reader.skipValue(ownFile, length));
   }
 
-  /// Whether the snapshot has contained large values, which are now on the disk twice.
+  /// Whether the snapshot has contained large values or a long history, which are now on the disk
+  /// twice.
   public boolean hasCopied() {
     return !newFiles.isEmpty() && ownFile == 0;
   }

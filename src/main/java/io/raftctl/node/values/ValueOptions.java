@@ -1,12 +1,13 @@
 package io.raftctl.node.values;
 
+import io.raftctl.api.health.DiskMargin;
 import io.raftctl.statemachine.LargeValue;
-import io.raftctl.store.keyspace.HistoryPacking;
+import io.raftctl.store.history.BlockOptions;
 
 /// How a node divides its store between the heap and the disk. Nodes of a cluster may differ in
 /// these options, because no reply depends on them.
 ///
-/// @param smallBytesMax a value up to this length stays in the heap until its history is packed
+/// @param smallBytesMax a value up to this length stays in the heap until its history is sealed
 /// @param fileBytes a value file of this size gets no more values
 /// @param unwrittenBytesMax commands wait while so many bytes of large values are not written yet
 /// @param oldStateBytesMax a state that takes more of the heap is discarded before a received
@@ -23,7 +24,9 @@ public record ValueOptions(
   private static final int FILE_BYTES = 32 << 20;
   private static final long UNWRITTEN_BYTES_MAX = 16 << 20;
   private static final int BATCH_BYTES_MAX = 256 << 10;
-  private static final int PACKED_CHUNKS = 128;
+  private static final int SEALED_CHUNKS = 128;
+  private static final int PAGE_EVENTS = 64;
+  private static final int TINY_PAGE_EVENTS = 7;
 
   /// Options with which a received snapshot may be as long as the offsets in a value file allow.
   public ValueOptions(
@@ -43,23 +46,23 @@ public record ValueOptions(
     return smallBytesMax < Integer.MAX_VALUE;
   }
 
-  /// A value up to this length stays in the heap even in a packed history, because its place in a
-  /// file would take about as much.
-  public int shortBytesMax() {
-    return smallBytesMax / 8;
+  /// A production node seals 8,192 events at a time. It seals no history that is within the default
+  /// limit of 1,024 chunks. A simulated node has tiny files, and seals each chunk.
+  public BlockOptions blocks() {
+    int batch = fileBytes / (FILE_BYTES / SEALED_CHUNKS);
+    var layout =
+        new BlockOptions.Layout(
+            batch > 0 ? PAGE_EVENTS : TINY_PAGE_EVENTS,
+            (int) batchBytes(),
+            smallBytesMax / 8,
+            smallBytesMax);
+    return new BlockOptions(
+        hasFiles() ? 9 * batch : Integer.MAX_VALUE, 2 * batch, Math.max(1, batch), layout);
   }
 
-  /// A production node packs 8,192 events at a time. It packs no history that is within the default
-  /// limit of 1,024 chunks. A simulated node has tiny files, and packs each chunk.
-  public HistoryPacking.Limits packing() {
-    int batch = fileBytes / (FILE_BYTES / PACKED_CHUNKS);
-    return new HistoryPacking.Limits(
-        hasFiles() ? 9 * batch : Integer.MAX_VALUE, 2 * batch, Math.max(1, batch));
-  }
-
-  /// The number of small values in one pass of a repair: 16,384 in production.
-  public int repairedAtOnce() {
-    return Math.max(32, fileBytes / 2048);
+  /// [DiskMargin#BASE_BYTES], in proportion to the size of the files.
+  public long freeBytesMin() {
+    return DiskMargin.BASE_BYTES * fileBytes / FILE_BYTES;
   }
 
   /// The values of one write have about this size.

@@ -15,7 +15,7 @@ final class ValueScrubber {
   private final Executor reading;
 
   /// Only the thread that starts the node adds values. Afterwards, one step at a time takes them.
-  private Queue<DiskValue> unread = new ArrayDeque<>();
+  private Queue<SingleValue> unread = new ArrayDeque<>();
 
   private volatile boolean isIdle = true;
 
@@ -26,7 +26,7 @@ final class ValueScrubber {
     this.reading = reading;
   }
 
-  void add(DiskValue value) {
+  void add(SingleValue value) {
     unread.add(value);
   }
 
@@ -39,7 +39,7 @@ final class ValueScrubber {
 
   private void step() {
     for (long bytes = 0; bytes < STEP_BYTES && !unread.isEmpty(); ) {
-      DiskValue value = unread.remove();
+      SingleValue value = unread.remove();
       bytes += value.length();
       value.check();
     }

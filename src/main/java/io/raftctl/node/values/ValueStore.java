@@ -3,15 +3,12 @@ package io.raftctl.node.values;
 import io.raftctl.api.NodeLog;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.StateMachine;
-import io.raftctl.statemachine.StateOutput;
 import io.raftctl.statemachine.Values;
 import io.raftctl.storage.NoRoomException;
-import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueWriter;
-import io.raftctl.store.keyspace.HistoryPacking;
-import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.history.BlockStorage;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -59,18 +56,22 @@ public final class ValueStore implements Values, AutoCloseable {
   private final ValueCleaner cleaner;
   private final ValueWriter writer;
 
+  /// Blocks are dropped in the order in which they are written, so their files need no cleaning.
+  private final ValueWriter blockWriter;
+
   /// Locked while values are written.
   private final ValueBatch batch;
 
   /// The values that are only in the heap, the oldest first.
-  private final Queue<DiskValue> unwritten = new ConcurrentLinkedQueue<>();
+  private final Queue<SingleValue> unwritten = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong unwrittenBytes = new AtomicLong();
   private final AtomicBoolean isWritePlanned = new AtomicBoolean();
   private volatile boolean isUsed;
   private volatile boolean isDiskFull;
 
-  private int ticks;
+  private boolean hasCopiedAtStart;
+  private long ticks;
 
   /// The value that was kept last, or null. Owned by the loop's thread.
   private @Nullable LargeValue lastKept;
@@ -83,6 +84,7 @@ public final class ValueStore implements Values, AutoCloseable {
     this.scrubber = new ValueScrubber(environment.reading);
     this.cleaner = new ValueCleaner(files, options);
     this.writer = new ValueWriter(files, options.fileBytes(), files::release);
+    this.blockWriter = new ValueWriter(files, options.fileBytes(), files::release);
     this.batch = new ValueBatch(writer, options);
   }
 
@@ -110,7 +112,7 @@ public final class ValueStore implements Values, AutoCloseable {
     }
     long bytes = 0;
     for (LargeValue value : added) {
-      unwritten.add((DiskValue) value);
+      unwritten.add((SingleValue) value);
       bytes += value.length();
     }
     isUsed = true;
@@ -152,7 +154,9 @@ public final class ValueStore implements Values, AutoCloseable {
 
   /// Counts a tick, and writes the values that are too few for a batch.
   public void tick() {
-    ticks++;
+    if (++ticks == 1) {
+      corrupt.start();
+    }
     if (isDiskFull ? ticks % RETRY_TICKS == 0 : !unwritten.isEmpty()) {
       planWrite();
     }
@@ -193,7 +197,7 @@ public final class ValueStore implements Values, AutoCloseable {
   private int writeBatch() throws NoRoomException {
     int count = 0;
     long bytes = 0;
-    for (DiskValue value : unwritten) {
+    for (SingleValue value : unwritten) {
       if (batch.isTooFullFor(value)) {
         break;
       }
@@ -211,11 +215,10 @@ public final class ValueStore implements Values, AutoCloseable {
     return count;
   }
 
-  /// Stores the previous values of events that are being packed. It waits for the disk. They must
-  /// enter the state before the next [#beginRound], or never.
-  public HistoryPacking.StoredValues pack(List<KeyChange> events) throws NoRoomException {
-    isUsed = true;
-    return ValueTable.of(events, this, new ValueBatch(writer, options));
+  /// The place for new blocks of the history. They must enter the state before the next
+  /// [#beginRound], or never.
+  public BlockStorage blocks() {
+    return new BlockFiles(this, blockWriter);
   }
 
   /// The moment at which the node takes its state for a snapshot.
@@ -238,7 +241,7 @@ public final class ValueStore implements Values, AutoCloseable {
 
     Set<Integer> needed = new TreeSet<>(ofCheckpoints);
     synchronized (batch) {
-      Set<DiskValue> live = new LinkedHashSet<>();
+      Set<SingleValue> live = new LinkedHashSet<>();
       valuesOf(state)
           .forEach(
               value -> {
@@ -252,10 +255,10 @@ public final class ValueStore implements Values, AutoCloseable {
   }
 
   /// Values after `last` stay, because they belong to later states.
-  private void dropUnwritten(Set<DiskValue> live, @Nullable LargeValue last) {
+  private void dropUnwritten(Set<SingleValue> live, @Nullable LargeValue last) {
     boolean isAtEnd = last == null || !unwritten.contains(last);
-    for (Iterator<DiskValue> all = unwritten.iterator(); !isAtEnd; ) {
-      DiskValue value = all.next();
+    for (Iterator<SingleValue> all = unwritten.iterator(); !isAtEnd; ) {
+      SingleValue value = all.next();
       isAtEnd = value.equals(last);
       if (!live.contains(value)) {
         all.remove();
@@ -282,14 +285,14 @@ public final class ValueStore implements Values, AutoCloseable {
   /// The files that have values of a state now. It takes time for each key.
   public Set<Integer> filesOf(StateMachine.State state) {
     Set<Integer> numbers = new TreeSet<>();
-    state.forEachLargeValue(value -> numbers.add(((DiskValue) value).file()));
+    state.forEachLargeValue(value -> numbers.add(((SingleValue) value).file()));
     return numbers;
   }
 
   private ValueCleaner.LiveValues valuesOf(StateMachine.State state) {
     return action -> {
       if (isUsed) {
-        state.forEachLargeValue(value -> action.accept((DiskValue) value));
+        state.forEachLargeValue(value -> action.accept((SingleValue) value));
       }
     };
   }
@@ -297,6 +300,7 @@ public final class ValueStore implements Values, AutoCloseable {
   /// Returns once all written values survive a crash.
   public void sync() {
     writer.sync();
+    blockWriter.sync();
     cleaner.writer().sync();
   }
 
@@ -304,33 +308,38 @@ public final class ValueStore implements Values, AutoCloseable {
   public void completeFiles() {
     writePlanned();
     writer.completeFile();
+    blockWriter.completeFile();
     cleaner.writer().completeFile();
   }
 
-  /// A stream that writes references in place of values. All of them must be written.
-  public static StateOutput referring(CheckpointOutput target) {
-    return new StateOutput(target) {
-      @Override
-      public void writeLarge(LargeValue value) throws IOException {
-        target.refer(((DiskValue) value).place());
-      }
-    };
-  }
-
-  /// Called for each large value of a snapshot that is being loaded.
-  ///
-  /// @param isUnread whether it was in its file before the start
-  void loaded(DiskValue value, boolean isUnread) {
-    isUsed = true;
-    if (isUnread) {
+  /// A value to which the checkpoint of a start refers.
+  LargeValue storedAt(ValuePlace place) {
+    SingleValue value = new SingleValue(this, place);
+    setUsed();
+    if (place.length() > options.smallBytesMax()) { // The start itself reads a small one.
       scrubber.add(value);
     }
+    return value;
+  }
+
+  /// States that the start has written values or blocks to which no checkpoint refers yet.
+  public void setCopiedAtStart() {
+    hasCopiedAtStart = true;
+  }
+
+  public boolean hasCopiedAtStart() {
+    return hasCopiedAtStart;
+  }
+
+  void setUsed() {
+    isUsed = true;
   }
 
   /// Closes the files that are being written. The threads that write must have ended.
   @Override
   public void close() {
     writer.close();
+    blockWriter.close();
     cleaner.writer().close();
   }
 }

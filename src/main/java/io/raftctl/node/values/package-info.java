@@ -1,8 +1,8 @@
 /// The large values of a node's store, which are kept in files while the keys stay in the heap.
 ///
 /// ```
-/// a put is applied -> DiskValue, in the heap -> ValueStore appends it to a value file
-/// the history is packed -> ValueTable appends its small values too
+/// a put is applied -> SingleValue, in the heap -> ValueStore appends it to a value file
+/// the history is sealed -> BlockFiles appends the parts of a block, as values of their own
 /// a snapshot is due -> ValueCleaner empties sparse files -> a checkpoint refers to the values
 /// a snapshot is read -> ValueLoader: references, or values that it writes to files
 /// a read fails -> CorruptValues -> the service layer finds a copy, in a log or at a peer

@@ -38,7 +38,7 @@ public final class FormatVersion {
   public static final int RELEASE_0_6 = 7;
 
   /// The formats that release 0.7.0 adds: configurations in which a removed node is a member again.
-  /// An older release would refuse that node.
+  /// An older release would refuse that node. Checkpoints may refer to blocks of the history.
   public static final int RELEASE_0_7 = 8;
 
   /// The newest version that this release understands.

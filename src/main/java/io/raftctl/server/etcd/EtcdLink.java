@@ -21,6 +21,7 @@ import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LeaseStatus;
 import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
+import io.raftctl.proto.v1.FindEventsRequest;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.RelayGrpc;
@@ -31,9 +32,11 @@ import io.raftctl.server.grpc.PeerChannels;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.store.EventSearch;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.ValueSearch;
 import io.raftctl.service.store.lease.LeaseService;
+import io.raftctl.store.history.BlockCopy;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
@@ -111,6 +114,21 @@ public final class EtcdLink implements LeaderLink {
   public CompletableFuture<ValueSearch.Found> findValues(Forwarding to, List<LostValue> wanted) {
     KeySpace own = (KeySpace) Objects.requireNonNull(served.store()).state();
     return new ValueRequest(this, to, wanted, own).send();
+  }
+
+  @Override
+  public CompletableFuture<EventSearch.Found> findEvents(Forwarding to, BlockCopy.Wanted wanted) {
+    var request =
+        FindEventsRequest.newBuilder()
+            .setFirstRevision(wanted.from())
+            .setSkippedEvents(wanted.skipped())
+            .setLastRevision(wanted.last())
+            .setMaxValueLength(wanted.valueBytesMax());
+    return send(to, RelayGrpc.getFindEventsMethod(), request.build())
+        .thenApply(
+            reply ->
+                new EventSearch.Found(
+                    StoreRequests.bytes(reply.getEvents()), reply.getHasCompacted()));
   }
 
   @Override

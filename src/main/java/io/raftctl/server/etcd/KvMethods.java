@@ -3,6 +3,7 @@ package io.raftctl.server.etcd;
 import static io.raftctl.security.ClientRole.READ;
 import static io.raftctl.security.ClientRole.WRITE;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -16,6 +17,8 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.TxnRequest;
+import io.raftctl.proto.v1.FindEventsReply;
+import io.raftctl.proto.v1.FindEventsRequest;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.PutOutcome;
@@ -25,7 +28,9 @@ import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.store.EventSearch;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.store.history.BlockCopy;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -64,7 +69,22 @@ public final class KvMethods {
         RpcMethod.blocking(
             RelayGrpc.getFindValuesMethod(),
             READ,
-            (caller, request) -> ValueRequest.answer(store, caller, request)));
+            (caller, request) -> ValueRequest.answer(store, caller, request)),
+        RpcMethod.blocking(RelayGrpc.getFindEventsMethod(), READ, this::findEvents));
+  }
+
+  private FindEventsReply findEvents(Caller caller, FindEventsRequest request) {
+    var wanted =
+        new BlockCopy.Wanted(
+            request.getFirstRevision(),
+            request.getSkippedEvents(),
+            request.getLastRevision(),
+            request.getMaxValueLength());
+    EventSearch.Found found = store.findEvents(caller, wanted);
+    return FindEventsReply.newBuilder()
+        .setEvents(ByteString.copyFrom(found.events().shared()))
+        .setHasCompacted(found.hasCompacted())
+        .build();
   }
 
   private CompletableFuture<Object> range(Caller caller, RangeRequest message) {

@@ -29,6 +29,7 @@ import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.ReadMemory;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
@@ -168,8 +169,10 @@ public final class MaintenanceMethods {
         .build();
   }
 
-  private HashKVResponse hashKeys(Caller caller, HashKVRequest request) throws StoreException {
+  private HashKVResponse hashKeys(Caller caller, HashKVRequest request)
+      throws StoreException, InterruptedException {
     KeySpace keys = store.keysToHash(caller);
+    Blocking.await(caller.memory().awaitRead(ReadMemory.ofScan(keys, request.getRevision())));
     return HashKVResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))
         .setHash(keys.hash(request.getRevision()))

@@ -12,6 +12,9 @@ import io.raftctl.service.RequestStream;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.ReadMemory;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -23,8 +26,8 @@ import java.util.concurrent.Semaphore;
 final class SnapshotCall extends OutputStream {
   private static final int PIECE_BYTES = 32 << 10;
 
-  /// The memory for sorting a key.
-  private static final int KEY_BYTES = 12;
+  /// The memory for sorting a key, beside that of the list.
+  private static final int KEY_BYTES = 4;
 
   private final Caller caller;
   private final ReplyStream<SnapshotResponse> client;
@@ -51,7 +54,8 @@ final class SnapshotCall extends OutputStream {
 
   /// @return the last reply, which has the hash
   private SnapshotResponse send(KeySpace keys, UserTable users) throws InterruptedException {
-    Blocking.await(caller.memory().awaitRead((long) KEY_BYTES * keys.size()));
+    long listBytes = ReadMemory.of(keys, Request.Range.of(KeyRange.ALL).at(keys.unbrokenSince()));
+    Blocking.await(caller.memory().awaitRead(listBytes + (long) KEY_BYTES * keys.size()));
     try {
       EtcdSnapshot snapshot = new EtcdSnapshot(keys, users);
       left = snapshot.databaseBytes();

@@ -7,6 +7,7 @@ import io.raftctl.api.health.NodeHealth;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.ProgressMonitor;
+import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.statemachine.exec.ExecMachine;
@@ -82,6 +83,7 @@ public final class HealthService {
     var space =
         new Measurements.Space(
             keys.bytes(),
+            node.saver() instanceof SnapshotSaver saver ? saver.snapshotBytes() : 0,
             node.freeBytes(),
             counters.memoryBytes(),
             counters.heapBytes(),

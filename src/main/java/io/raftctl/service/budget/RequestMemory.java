@@ -17,6 +17,7 @@ public final class RequestMemory implements AutoCloseable {
 
   private final Account account;
   private @Nullable Hold read;
+  private @Nullable Hold extension;
   private @Nullable CompletableFuture<Void> awaited;
   private Runnable onClose = () -> {};
   private boolean isClosed;
@@ -53,6 +54,24 @@ public final class RequestMemory implements AutoCloseable {
     return !isClosed;
   }
 
+  /// Adds memory to that of the long read, once, if it is free now.
+  public boolean tryExtendRead(long bytes) {
+    if (equals(UNLIMITED)) {
+      return true;
+    }
+    Hold hold = account.tryTake(Share.READS, bytes);
+    synchronized (this) {
+      if (read != null && extension == null) {
+        extension = hold;
+        return hold != null;
+      }
+    }
+    if (hold != null) {
+      hold.close();
+    }
+    return false;
+  }
+
   /// Whether the request has asked for the memory of a long read.
   public synchronized boolean hasRead() {
     return read != null;
@@ -61,9 +80,15 @@ public final class RequestMemory implements AutoCloseable {
   /// Returns the memory of the long read, if there is one.
   public void endRead() {
     Hold ended;
+    Hold extended;
     synchronized (this) {
       ended = read;
+      extended = extension;
       read = null;
+      extension = null;
+    }
+    if (extended != null) {
+      extended.close();
     }
     if (ended != null) {
       ended.close();

@@ -4,6 +4,7 @@ import io.raftctl.node.Node;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.keyspace.KeySpace;
@@ -37,9 +38,7 @@ final class LargeResults {
   }
 
   /// The result with its values in the heap, unless it is long.
-  ///
-  /// @param listBytes the memory that the result takes without its values
-  CompletableFuture<Result> loaded(Caller caller, KeySpace keys, Result result, long listBytes) {
+  CompletableFuture<Result> loaded(Caller caller, KeySpace keys, Result result) {
     long bytes = result.largeBytes();
     if (bytes == 0) {
       return CompletableFuture.completedFuture(result);
@@ -52,9 +51,15 @@ final class LargeResults {
     // Some APIs send the value of a single key as a whole.
     boolean isOneKey = result instanceof Result.Range range && range.pairs().size() == 1;
     boolean loads = isOneKey || bytes <= Math.min(loadedBytesMax(caller), share);
-    return caller
-        .memory()
-        .awaitRead(listBytes + (loads ? bytes : 0))
+    RequestMemory memory = caller.memory();
+    if (memory.hasRead() && !isOneKey) {
+      // The list exists already. If it waited again, other lists would take its memory meanwhile.
+      return loads && memory.tryExtendRead(bytes)
+          ? CompletableFuture.supplyAsync(result::loaded, atLength)
+          : CompletableFuture.completedFuture(result);
+    }
+    return memory
+        .awaitRead(loads ? bytes : 0)
         .thenApplyAsync(_ -> loads ? result.loaded() : result, atLength);
   }
 

@@ -3,6 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.node.values.LostValue;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.store.lease.LeaseLink;
+import io.raftctl.store.history.BlockCopy;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.util.List;
@@ -17,4 +18,8 @@ public interface LeaderLink extends LeaseLink {
   /// Asks any node for values, whether it leads or not.
   CompletableFuture<ValueSearch.Found> findValues(
       LeaderForwarder.Forwarding to, List<LostValue> wanted);
+
+  /// Asks any node for old events.
+  CompletableFuture<EventSearch.Found> findEvents(
+      LeaderForwarder.Forwarding to, BlockCopy.Wanted wanted);
 }

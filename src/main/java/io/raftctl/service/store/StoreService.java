@@ -23,7 +23,9 @@ import io.raftctl.service.store.watch.WatchStarts;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.history.BlockCopy;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.ReadMemory;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
@@ -210,6 +212,12 @@ public final class StoreService {
     return new ValueSearch(node, store.local()).find(wanted);
   }
 
+  /// Answers a peer that has a corrupt block. It waits for the disk.
+  public EventSearch.Found findEvents(Caller caller, BlockCopy.Wanted wanted) {
+    caller.requireRead(KeyRange.ALL);
+    return EventSearch.find(localKeys(), wanted);
+  }
+
   /// Reads linearizably, or writes.
   ///
   /// @param type the type of the result of this request
@@ -264,10 +272,10 @@ public final class StoreService {
             keys -> selectWithMemory(caller, keys, request, type), executorFor(request));
   }
 
-  /// A long list is made only once there is memory for it. It shares the values of the store.
+  /// A long list is made only once there is memory for it.
   private <R extends Result> CompletableFuture<R> selectWithMemory(
       Caller caller, KeySpace keys, Request request, Class<R> type) {
-    long bytes = listBytes(keys, request);
+    long bytes = ReadMemory.of(keys, request);
     CompletableFuture<R> selected =
         bytes <= SHORT_LIST_BYTES_MAX
             ? CompletableFuture.completedFuture(select(keys, request, type))
@@ -276,20 +284,8 @@ public final class StoreService {
                 .awaitRead(bytes)
                 .thenApplyAsync(_ -> select(keys, request, type), atLength);
     return store.local().values().isUsed()
-        ? selected
-            .thenCompose(it -> largeResults.loaded(caller, keys, it, bytes))
-            .thenApply(type::cast)
+        ? selected.thenCompose(it -> largeResults.loaded(caller, keys, it)).thenApply(type::cast)
         : selected;
-  }
-
-  /// The estimated memory of the result: a reference for each key, or an object without the value.
-  private static long listBytes(KeySpace keys, Request request) {
-    if (!(request instanceof Request.Range range)) {
-      return 64 * keys.keysAtOnce(request);
-    }
-    long count = range.keys().isSingleKey() ? 1 : keys.keysAtOnce(request);
-    return (range.keysOnly() ? 64 : 8)
-        * (range.limit() > 0 ? Math.min(count, range.limit()) : count);
   }
 
   private <R extends Result> R select(KeySpace keys, Request request, Class<R> type) {

@@ -12,6 +12,7 @@ import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.history.HistoryBlock;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
@@ -32,7 +33,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Repairs the values that are corrupt on this node's disk, with copies from its own log or from
-/// its peers ([ValueSearch]).
+/// its peers ([ValueSearch]). Corrupt blocks of the history follow after them ([BlockRepair]).
 ///
 /// Values that a reader waits for are requested first. A leader whose next command needs one
 /// transfers its leadership, so that the other nodes keep taking writes. If they have compacted
@@ -70,6 +71,9 @@ final class ValueRepair {
 
   /// Whether a peer has compacted a value of this pass.
   private boolean isCompacted;
+
+  /// The corrupt blocks at the start of this pass.
+  private List<HistoryBlock> blocks = List.of();
 
   /// A value of this pass that no peer has sent, or null.
   private @Nullable KeyValue missing;
@@ -109,10 +113,11 @@ final class ValueRepair {
     appliedIndex = status.appliedIndex();
     peers.clear();
     status.members().members().stream().filter(it -> !it.equals(status.id())).forEach(peers::add);
-    int smallMax = smallValuesMax();
-    corrupt().checkNeighbours(keys(), smallMax);
+    corrupt().checkNeighbours(keys());
+    CorruptValues.Corruption found = corrupt().in(this::keys);
+    blocks = found.blocks();
     Map<LostValue, KeyValue> lost = new LinkedHashMap<>();
-    for (KeyValue pair : corrupt().mostUrgent(corrupt().in(this::keys), smallMax)) {
+    for (KeyValue pair : found.pairs()) {
       if (corrupt().recheck(pair)) {
         repaired++;
       } else {
@@ -125,12 +130,8 @@ final class ValueRepair {
     round();
   }
 
-  /// A file may have a million old values, and a current one must not wait for all of them. After
-  /// some passes without success there is no limit, so that values without a copy hide no others.
-  private int smallValuesMax() {
-    return pause.compareTo(WARNING_PAUSE) < 0
-        ? Objects.requireNonNull(node.values()).options().repairedAtOnce()
-        : Integer.MAX_VALUE;
+  static LeaderForwarder.Forwarding to(NodeId peer) {
+    return new LeaderForwarder.Forwarding(peer, Caller.NODE.withTimeout(TIMEOUT), false, false);
   }
 
   /// Removes the values that it repairs. A command that waits for a value may contain it too.
@@ -165,7 +166,10 @@ final class ValueRepair {
     handOverIfBlocked();
     List<KeyValue> wanted = next();
     if (wanted.isEmpty()) {
-      endPass();
+      var _ =
+          new BlockRepair(node, this::keys, link, background, blocks, peers)
+              .start()
+              .thenAccept(this::endPass);
     } else {
       ask(wanted, List.copyOf(peers));
     }
@@ -194,9 +198,8 @@ final class ValueRepair {
     }
     NodeId peer = unasked.getFirst();
     List<NodeId> others = unasked.subList(1, unasked.size());
-    var to = new LeaderForwarder.Forwarding(peer, Caller.NODE.withTimeout(TIMEOUT), false, false);
     var _ =
-        link.findValues(to, wanted.stream().map(CorruptValues::describe).toList())
+        link.findValues(to(peer), wanted.stream().map(CorruptValues::describe).toList())
             .whenComplete(
                 (found, _) -> background.soon(() -> ask(use(wanted, peer, found), others)));
   }
@@ -239,29 +242,38 @@ final class ValueRepair {
   }
 
   /// Called when each corrupt value was requested once.
-  private void endPass() {
+  private void endPass(BlockRepair.Result ofBlocks) {
+    repaired += ofBlocks.repaired();
+    isCompacted |= ofBlocks.isCompacted();
+    if (ofBlocks.repaired() > 0) {
+      var _ = corrupt().in(this::keys); // It forgets the replaced blocks.
+    }
     if (repaired > 0) {
       log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
     } else if (isCompacted && store.needsCorruptValue()) {
       warn("the other nodes have compacted a value that is corrupt here; requesting a snapshot");
       node.replaceState(appliedIndex);
     }
-    if (missing != null && !isCompacted && pause.compareTo(WARNING_PAUSE) >= 0) {
-      warn(
-          "no peer has sent an intact copy of the value of %s; see docs/operate/repair.md"
-              .formatted(CorruptValues.describe(missing)));
+    String problem =
+        missing == null
+            ? ofBlocks.problem()
+            : "no peer has sent an intact copy of the value of %s; see docs/operate/repair.md"
+                .formatted(CorruptValues.describe(missing));
+    if (problem != null && !isCompacted && pause.compareTo(WARNING_PAUSE) >= 0) {
+      warn(problem);
     }
-    boolean hasFailed = repaired == 0 && missing != null;
+    boolean hasFailed = repaired == 0 && problem != null;
     pause = hasFailed ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MIN;
     repaired = 0;
     isCompacted = false;
     missing = null;
+    blocks = List.of();
 
     background.after(
         pause,
         () -> {
           isRunning.set(false);
-          if (corrupt().needsRepair()) {
+          if (corrupt().count() > 0) {
             request();
           }
         });

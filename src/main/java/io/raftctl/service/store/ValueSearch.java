@@ -44,7 +44,8 @@ public final class ValueSearch {
     }
     if (wanted.size() > VALUES_MAX
         || wanted.stream().skip(1).mapToLong(LostValue::length).sum() > BYTES_MAX
-        || wanted.stream().anyMatch(it -> it.length() <= values.options().shortBytesMax())) {
+        || wanted.stream()
+            .anyMatch(it -> it.length() <= values.options().blocks().layout().shortBytesMax())) {
       throw RequestException.invalid(
           "ask only for values of value files, and for at most %d with %d bytes"
               .formatted(VALUES_MAX, BYTES_MAX));
@@ -72,7 +73,11 @@ public final class ValueSearch {
   }
 
   private static boolean isCompacted(KeySpace keys, LostValue wanted) {
-    return keys.revision() >= wanted.revision()
-        && keys.writtenAt(wanted.key(), wanted.revision()) == null;
+    try {
+      return keys.revision() >= wanted.revision()
+          && keys.writtenAt(wanted.key(), wanted.revision()) == null;
+    } catch (UnreadableValueException e) {
+      return false;
+    }
   }
 }

@@ -12,17 +12,19 @@ import java.util.TreeSet;
 /// The layout of a checkpoint on the disk, and of the snapshot that it stands for. It is immutable.
 ///
 /// @param header the header of that snapshot, encoded
-/// @param chunks all chunks but the trailer
+/// @param chunks all chunks that stand for one of the snapshot, but not the trailer
 /// @param valueFiles the files to which it refers
 /// @param fileBytes the size of the checkpoint
 /// @param snapshotBytes the size of the snapshot
+/// @param isComplete false if the snapshot cannot be produced
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Checkpoint(
     byte[] header,
     List<Chunk> chunks,
     SortedSet<Integer> valueFiles,
     long fileBytes,
-    long snapshotBytes) {
+    long snapshotBytes,
+    boolean isComplete) {
   /// @param length the length of its data in the checkpoint
   record Chunk(int section, long filePosition, int length, long snapshotPosition) {}
 
@@ -34,7 +36,12 @@ record Checkpoint(
     Scan scan = new Scan(reader.name(), header.length);
     long fileBytes = reader.chunks(scan::take).bytes();
     return new Checkpoint(
-        header, scan.chunks, scan.valueFiles, fileBytes, scan.position + SnapshotFormat.TRAILER);
+        header,
+        scan.chunks,
+        scan.valueFiles,
+        fileBytes,
+        scan.position + SnapshotFormat.TRAILER,
+        scan.isComplete);
   }
 
   /// The position of the trailer in the snapshot.
@@ -58,13 +65,17 @@ record Checkpoint(
     /// The position in the snapshot.
     private long position;
 
+    private boolean isComplete = true;
+    private boolean isOnlyForNode;
+
     Scan(String name, long position) {
       this.name = name;
       this.position = position;
     }
 
     void take(int section, long filePosition, ByteBuffer data) throws IOException {
-      chunks.add(new Chunk(section, filePosition, data.remaining(), position));
+      Chunk chunk = new Chunk(section, filePosition, data.remaining(), position);
+      isOnlyForNode = false;
       position += SnapshotFormat.CHUNK_HEAD;
       long start = position;
       try {
@@ -73,10 +84,22 @@ record Checkpoint(
         } else {
           literal(data);
         }
-        CheckpointFormat.require(position - start <= SnapshotFormat.CHUNK_BYTES_MAX);
+        CheckpointFormat.require(
+            isOnlyForNode || position - start <= SnapshotFormat.CHUNK_BYTES_MAX);
       } catch (IOException e) {
         throw new SnapshotDamagedException(name, filePosition, String.valueOf(e.getMessage()));
       }
+      if (isOnlyForNode) {
+        position = chunk.snapshotPosition;
+      } else {
+        chunks.add(chunk);
+      }
+    }
+
+    @Override
+    public void mark(int kind) {
+      isOnlyForNode |= kind == CheckpointFormat.ONLY_NODE;
+      isComplete &= kind != CheckpointFormat.INCOMPLETE;
     }
 
     @Override

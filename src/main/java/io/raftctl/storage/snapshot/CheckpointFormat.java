@@ -19,8 +19,24 @@ import java.nio.ByteBuffer;
 /// A reference stands for `count` bytes of a value, beginning with its byte `from`. A value that
 /// lies in several chunks of the snapshot has a reference in each of them. So any part of the
 /// snapshot can be produced without the parts before it.
+///
+/// Version 3 adds records that consist of a negative number (4):
+///
+/// | record | meaning |
+/// |---|---|
+/// | -1 | the first record of a chunk that only the node reads. It stands for no chunk of the snapshot |
+/// | -2, -3 | the node skips the records between these two, which only the snapshot needs |
+/// | -4 | a part of the snapshot is missing, because a block of the history was corrupt |
 public final class CheckpointFormat {
-  static final int VERSION = 2;
+  /// The version of releases 0.5.0 and 0.6.0.
+  public static final int WITHOUT_BLOCKS = 2;
+
+  public static final int VERSION = 3;
+
+  static final int ONLY_NODE = -1;
+  static final int SKIP = -2;
+  static final int RESUME = -3;
+  static final int INCOMPLETE = -4;
 
   /// A chunk is longer than the one that it stands for only if the values are very short.
   static final int CHUNK_BYTES_MAX = 4 * SnapshotFormat.CHUNK_BYTES_MAX;
@@ -32,6 +48,10 @@ public final class CheckpointFormat {
   static final int REFERENCE_BYTES = 6 * Integer.BYTES;
 
   private CheckpointFormat() {}
+
+  static boolean isVersion(int version) {
+    return version == WITHOUT_BLOCKS || version == VERSION;
+  }
 
   /// A part of a value.
   record Reference(ValuePlace place, int from, int count) {
@@ -62,6 +82,9 @@ public final class CheckpointFormat {
     void literal(ByteBuffer bytes) throws IOException;
 
     void reference(Reference reference) throws IOException;
+
+    /// A record that consists of a negative number.
+    default void mark(int kind) {}
   }
 
   static void read(ByteBuffer chunk, Records records) throws IOException {
@@ -70,8 +93,11 @@ public final class CheckpointFormat {
       int length = chunk.getInt();
       if (length == REFERENCE) {
         records.reference(Reference.read(chunk));
+      } else if (length < 0) {
+        require(length >= INCOMPLETE);
+        records.mark(length);
       } else {
-        require(length > 0 && length <= chunk.remaining());
+        require(length <= chunk.remaining());
         records.literal(chunk.slice(chunk.position(), length));
         chunk.position(chunk.position() + length);
       }

@@ -17,6 +17,8 @@ public final class CheckpointInput extends InputStream {
   /// The current record, if it is a reference.
   private CheckpointFormat.@Nullable Reference reference;
 
+  private boolean isSkipping;
+
   public CheckpointInput(InputStream section) {
     this.section = section;
   }
@@ -61,19 +63,25 @@ public final class CheckpointInput extends InputStream {
     return hasRecord;
   }
 
-  /// Begins the next record if the current one is used up. Returns false at the end.
+  /// Begins the next record for the node if the current one is used up. Returns false at the end.
   private boolean advance() throws IOException {
-    if (left > 0 || reference != null) {
-      return true;
-    }
-    if (section.readNBytes(fields.array(), 0, Integer.BYTES) < Integer.BYTES) {
-      return false;
-    }
-    left = fields.clear().getInt(0);
-    CheckpointFormat.require(left >= 0);
-    if (left == CheckpointFormat.REFERENCE) {
-      fields.limit(section.readNBytes(fields.array(), 0, fields.capacity()));
-      reference = CheckpointFormat.Reference.read(fields);
+    while (left == 0 && reference == null) {
+      if (section.readNBytes(fields.array(), 0, Integer.BYTES) < Integer.BYTES) {
+        return false;
+      }
+      int kind = fields.clear().getInt(0);
+      if (kind < 0) {
+        isSkipping =
+            kind == CheckpointFormat.SKIP || (isSkipping && kind != CheckpointFormat.RESUME);
+      } else if (isSkipping) {
+        section.skipNBytes(
+            kind == CheckpointFormat.REFERENCE ? CheckpointFormat.REFERENCE_BYTES : kind);
+      } else if (kind == CheckpointFormat.REFERENCE) {
+        fields.limit(section.readNBytes(fields.array(), 0, fields.capacity()));
+        reference = CheckpointFormat.Reference.read(fields);
+      } else {
+        left = kind;
+      }
     }
     return true;
   }

@@ -15,8 +15,12 @@ public final class CheckpointOutput extends OutputStream {
   /// The position of the length of the literal that takes the next bytes.
   private int literalAt = NO_LITERAL;
 
-  /// The bytes of the snapshot for which `records` stands.
+  /// The bytes of the snapshot for which `records` stands, or about their own length if they are
+  /// only for the node.
   private int represented;
+
+  private boolean isOnlyForNode;
+  private boolean isSkipped;
 
   public CheckpointOutput(SnapshotWriter writer) {
     this.writer = writer;
@@ -39,13 +43,54 @@ public final class CheckpointOutput extends OutputStream {
 
   /// Stands for the bytes of a value.
   public void refer(ValuePlace place) throws IOException {
-    for (int done = 0; done < place.length(); ) {
-      int count = take(place.length() - done);
+    refer(place, 0, place.length());
+  }
+
+  /// Stands for some of them.
+  public void refer(ValuePlace place, int from, int length) throws IOException {
+    for (int done = 0; done < length; ) {
+      int count = length - done;
+      if (isOnlyForNode) {
+        var _ = take(CheckpointFormat.REFERENCE_BYTES);
+      } else {
+        count = take(count);
+      }
       endLiteral();
       reserve(Integer.BYTES + CheckpointFormat.REFERENCE_BYTES);
-      new CheckpointFormat.Reference(place, done, count).write(records);
+      new CheckpointFormat.Reference(place, from + done, count).write(records);
       done += count;
     }
+  }
+
+  /// States whether the next bytes are no part of the snapshot. Such bytes must precede all others.
+  public void setOnlyForNode(boolean isOnly) throws IOException {
+    if (isOnly != isOnlyForNode) {
+      isOnlyForNode = isOnly;
+      if (isOnly) {
+        assert records.position() == 0 : "a chunk of the snapshot has begun";
+        mark(CheckpointFormat.ONLY_NODE);
+      } else {
+        endChunk();
+      }
+    }
+  }
+
+  /// States whether the node skips the next bytes when it loads the checkpoint.
+  public void setSkipped(boolean skips) {
+    if (skips != isSkipped) {
+      isSkipped = skips;
+      mark(skips ? CheckpointFormat.SKIP : CheckpointFormat.RESUME);
+    }
+  }
+
+  public void markIncomplete() {
+    mark(CheckpointFormat.INCOMPLETE);
+  }
+
+  private void mark(int kind) {
+    endLiteral();
+    reserve(Integer.BYTES);
+    records.putInt(kind);
   }
 
   /// Makes room in a literal, and returns the number of bytes that must be added to it.
@@ -87,6 +132,9 @@ public final class CheckpointOutput extends OutputStream {
     writer.writeChunk(SnapshotFormat.STATE, records.flip());
     records.clear();
     represented = 0;
+    if (isOnlyForNode) {
+      mark(CheckpointFormat.ONLY_NODE);
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.raftctl.storage.snapshot;
 
 import io.raftctl.storage.Disk;
+import io.raftctl.storage.values.CorruptValueException;
 import io.raftctl.storage.values.ValuePlace;
 import io.raftctl.storage.values.ValueReader;
 import java.io.IOException;
@@ -58,6 +59,7 @@ final class ExpandedCheckpoint {
   ///
   /// @param checksum the checksum of everything before the trailer; needed only for the trailer
   ByteBuffer from(long position, int checksum) throws IOException {
+    requireComplete();
     if (position >= checkpoint.trailerPosition()) {
       ByteBuffer trailer = ByteBuffer.allocate(SnapshotFormat.TRAILER);
       trailer.position(SnapshotFormat.CHUNK_HEAD).putInt(checksum);
@@ -77,6 +79,7 @@ final class ExpandedCheckpoint {
   /// Appends a chunk of the snapshot to a checksum. It reads only the values that continue in
   /// another chunk, because the checkpoint has the checksums of all others.
   void addChunk(Checkpoint.Chunk chunk, JoinedChecksum whole) throws IOException {
+    requireComplete();
     JoinedChecksum data = new JoinedChecksum();
     readRecords(
         chunk,
@@ -98,6 +101,12 @@ final class ExpandedCheckpoint {
         });
     whole.add(SnapshotFormat.headOfChunk(chunk.section(), chunk.snapshotPosition(), data));
     whole.add(data);
+  }
+
+  private void requireComplete() throws CorruptValueException {
+    if (!checkpoint.isComplete()) {
+      throw new CorruptValueException(disk);
+    }
   }
 
   private void expand(Checkpoint.Chunk chunk) throws IOException {

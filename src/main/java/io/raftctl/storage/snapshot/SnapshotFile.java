@@ -30,7 +30,7 @@ public final class SnapshotFile {
     try (Disk.File file = disk.open(name)) {
       return BlockWriter.isReadable(file, start, 0)
           && start.getLong(0) == SnapshotFormat.MAGIC
-          && start.getInt(SnapshotFormat.VERSION_AT) == CheckpointFormat.VERSION;
+          && CheckpointFormat.isVersion(start.getInt(SnapshotFormat.VERSION_AT));
     }
   }
 

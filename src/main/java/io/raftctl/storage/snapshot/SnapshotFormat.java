@@ -144,7 +144,7 @@ public final class SnapshotFormat {
       throw new SnapshotDamagedException(name, 0, "the checksum of the header does not match");
     }
     int version = buffer.getInt(VERSION_AT);
-    if (version != VERSION && version != CheckpointFormat.VERSION) {
+    if (version != VERSION && !CheckpointFormat.isVersion(version)) {
       throw new StorageException(
           "%s has the format version %d, and this raftctl knows version %d"
               .formatted(name, version, CheckpointFormat.VERSION),

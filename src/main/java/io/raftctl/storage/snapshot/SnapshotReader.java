@@ -54,7 +54,7 @@ public final class SnapshotReader {
     byte[] bytes = readHeader();
     this.header = SnapshotFormat.decode(bytes, name);
     this.isCheckpoint =
-        ByteBuffer.wrap(bytes).getInt(SnapshotFormat.VERSION_AT) == CheckpointFormat.VERSION;
+        CheckpointFormat.isVersion(ByteBuffer.wrap(bytes).getInt(SnapshotFormat.VERSION_AT));
     if (isCheckpoint && !takesCheckpoint) {
       throw new StorageException(
           name + " lacks the large values, which are in other files of its data directory",

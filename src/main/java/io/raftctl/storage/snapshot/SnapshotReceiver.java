@@ -119,7 +119,8 @@ public final class SnapshotReceiver {
   ///
   /// @param number the number of the value file, from [ValueFiles#nextNumber]
   /// @param checkpoint writes the loaded state, as for [SnapshotStore#saveCheckpoint]
-  public void publishAsValueFile(int number, byte[] configuration, SnapshotStore.Body checkpoint)
+  public void publishAsValueFile(
+      int number, byte[] configuration, SnapshotStore.CheckpointBody checkpoint)
       throws IOException {
     IncomingSnapshot received = current();
     Snapshot snapshot = received.snapshot();

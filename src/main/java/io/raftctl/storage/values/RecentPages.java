@@ -6,15 +6,16 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Saves system calls when small values that lie close together are read, as by a watch of old
-/// revisions. A page is loaded at its second use, so scattered reads load few. Any thread may call.
+/// Saves system calls when small values that lie close together are read, as the previous values by
+/// a watch of old revisions. A page is loaded at its second use, so scattered reads load few. Any
+/// thread may call.
 ///
 /// A page may be outdated, because files grow and are repaired. The checksum of a value shows that.
 final class RecentPages {
   private static final int PAGE_BYTES = 8 << 10;
 
-  /// With random keys, a watch reads at some dozens of places in turn.
-  private static final int PAGES = 509;
+  /// Each reader needs one or two at a time.
+  private static final int PAGES = 127;
 
   @FunctionalInterface
   interface Source {

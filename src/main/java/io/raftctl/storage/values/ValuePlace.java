@@ -13,14 +13,23 @@ public record ValuePlace(int file, int offset, int length, int checksum)
       Comparator.comparingInt(ValuePlace::file).thenComparingInt(ValuePlace::offset);
 
   public static int checksumOf(byte[] value) {
+    return checksumOf(value, value.length);
+  }
+
+  static int checksumOf(byte[] bytes, int length) {
     CRC32C crc = new CRC32C();
-    crc.update(value);
+    crc.update(bytes, 0, length);
     return (int) crc.getValue();
   }
 
   /// Whether these bytes are the value that belongs here.
   public boolean matches(byte[] value) {
     return value.length == length && checksumOf(value) == checksum;
+  }
+
+  /// The place of some of its bytes.
+  public ValuePlace slice(int from, int count, int ofSlice) {
+    return new ValuePlace(file, offset + from, count, ofSlice);
   }
 
   /// The offset of the first byte after the value.

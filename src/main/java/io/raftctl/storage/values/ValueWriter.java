@@ -47,27 +47,47 @@ public final class ValueWriter {
   /// @return their places, in their order
   /// @throws NoRoomException if the disk is full; then none of the values has a place
   public synchronized List<ValuePlace> write(List<byte[]> values) throws NoRoomException {
+    append(joined(values));
+    List<ValuePlace> places = new ArrayList<>(values.size());
+    for (byte[] value : values) {
+      places.add(nextPlace(value.length, ValuePlace.checksumOf(value)));
+    }
+    grown();
+    return places;
+  }
+
+  /// The same for one value, which is the beginning of an array.
+  public synchronized ValuePlace write(byte[] bytes, int length) throws NoRoomException {
+    append(ByteBuffer.wrap(bytes, 0, length));
+    ValuePlace place = nextPlace(length, ValuePlace.checksumOf(bytes, length));
+    grown();
+    return place;
+  }
+
+  private void append(ByteBuffer bytes) throws NoRoomException {
     requireHealthy();
     try {
       Disk.File target = file != null ? file : begin();
-      target.write(joined(values), size);
+      target.write(bytes, size);
     } catch (NoRoomException e) {
       throw e;
     } catch (IOException e) {
       throw fail(e);
     }
-    List<ValuePlace> places = new ArrayList<>(values.size());
-    for (byte[] value : values) {
-      places.add(new ValuePlace(number, size, value.length, ValuePlace.checksumOf(value)));
-      size += value.length;
-    }
+  }
+
+  private ValuePlace nextPlace(int length, int checksum) {
+    size += length;
+    return new ValuePlace(number, size - length, length, checksum);
+  }
+
+  private void grown() {
     files.grown(number, size);
     if (size >= fileBytes) {
       completeFile();
     } else if (size - syncedSize >= PIECE_BYTES) {
       sync();
     }
-    return places;
   }
 
   private Disk.File begin() throws IOException {

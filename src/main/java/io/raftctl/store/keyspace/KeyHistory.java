@@ -1,6 +1,8 @@
 package io.raftctl.store.keyspace;
 
-import io.raftctl.statemachine.LargeValue;
+import io.raftctl.store.history.BinarySearch;
+import io.raftctl.store.history.EventSize;
+import io.raftctl.store.history.HistoryBlock;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
@@ -8,15 +10,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.pcollections.TreePMap;
 
 /// The events since the compacted revision, in chunks. It is immutable.
 ///
-/// A read at an old revision begins with the keys of the next checkpoint, or with the newest keys,
-/// and undoes the events in between. Checkpoints are rare, because each one keeps the nodes of the
-/// tree that have changed since the previous one. So an event costs little more than its old value.
-/// A node moves the older events of a long history into a [PackedHistory].
+/// A read at an old revision begins with the next old tree, or with the newest keys, and undoes the
+/// events in between. Old trees are rare, because each one keeps the nodes that have changed since
+/// the previous one. So an event costs little more than its old value. A node moves the older
+/// events of a long history into a [SealedHistory].
 ///
 /// A chunk begins where the previous one ends, except after a restore: the revisions that it has
 /// skipped are a gap between two chunks.
@@ -26,17 +28,17 @@ import org.pcollections.TreePMap;
 ///
 /// @param full all chunks but the last, by the revision at which they begin
 /// @param open the last chunk, which takes the next events
-/// @param packed the events of the chunks that begin before its end
-/// @param checkpoints all keys at some revisions. Nodes may have different ones
-/// @param recentEvents the number of events since the last checkpoint
+/// @param sealed the events of the chunks that begin before its end
+/// @param trees all keys at some revisions. Nodes may have different ones
+/// @param recentEvents the number of events since the last old tree
 /// @param bytes the size of all chunks, see [Chunk#bytes]
 /// @param heapBytes the same for [Chunk#heapBytes]
 /// @param isLong whether [#LONG_BYTES_MAX] is the limit of that size, instead of [#SHORT_BYTES_MAX]
 record KeyHistory(
     TreePMap<Long, Chunk> full,
     Chunk open,
-    PackedHistory packed,
-    TreePMap<Long, KeyTree> checkpoints,
+    SealedHistory sealed,
+    TreePMap<Long, KeyTree> trees,
     int recentEvents,
     long bytes,
     long heapBytes,
@@ -47,8 +49,8 @@ record KeyHistory(
 
   private static final long CHUNK_BYTES = 128 << 10;
 
-  /// A checkpoint follows after this many events.
-  static final int CHECKPOINT_EVENTS = 8192;
+  /// The history keeps the tree of all keys after so many events.
+  static final int TREE_EVENTS = 8192;
 
   /// Beyond this size, the oldest chunks are dropped, as if a client had compacted them.
   static final long SHORT_BYTES_MAX = 1 << 20;
@@ -58,20 +60,14 @@ record KeyHistory(
   /// A write is large if its events need more memory than this.
   private static final long LARGE_WRITE_BYTES = 32 << 10;
 
-  /// The estimated memory of an event without the previous key and value.
-  private static final long EVENT_BYTES = 512;
-
-  /// The same for [Chunk#heapBytes], with the event's share of the checkpoints. It is no part of
-  /// the replicated state machine.
-  private static final long EVENT_HEAP_BYTES = 250;
-
   /// @param start the revision at which the chunk begins
   /// @param end the last revision whose keys the chunk has
-  /// @param events the events between the two; empty once they are packed
+  /// @param events the events between the two; empty once they are sealed
   /// @param bytes the estimated memory that is used only for the history: that of the events and
   ///   the previous values
-  /// @param heapBytes the computed size of the events and the previous values in the heap. Packing
-  ///   does not change it, because a node needs this much to load a snapshot
+  /// @param heapBytes the computed size of the events and the previous values in the heap. Sealing
+  ///   does not change it, because a node whose disk is nearly full seals nothing, and neither does
+  ///   one of an earlier release
   /// @param largeBytes the length of the previous values of `events` that are outside the heap
   record Chunk(
       long start, long end, EventList events, long bytes, long heapBytes, long largeBytes) {
@@ -88,15 +84,12 @@ record KeyHistory(
     }
 
     Chunk with(List<KeyChange> more) {
-      long inHeap = heapBytes + EVENT_HEAP_BYTES * more.size();
+      long inHeap = heapBytes;
       long large = largeBytes;
       for (KeyChange event : more) {
         KeyValue old = event.previous();
-        if (old != null) {
-          inHeap +=
-              old.valueLength() <= LargeValue.SMALL_BYTES_MAX ? old.length() : old.heapLength();
-          large += old.length() - old.heapLength();
-        }
+        inHeap += EventSize.heapBytes(event);
+        large += old == null ? 0 : old.length() - old.heapLength();
       }
       long last = more.isEmpty() ? end : more.getLast().revision();
       return new Chunk(start, last, events.with(more), bytes + bytes(more), inHeap, large);
@@ -105,7 +98,7 @@ record KeyHistory(
     private static long bytes(List<KeyChange> events) {
       long bytes = 0;
       for (KeyChange event : events) {
-        bytes += KeyHistory.bytes(event);
+        bytes += EventSize.bytes(event);
       }
       return bytes;
     }
@@ -116,18 +109,12 @@ record KeyHistory(
     }
   }
 
-  /// The estimated memory that an event needs in the history.
-  static long bytes(KeyChange event) {
-    KeyValue old = event.previous();
-    return EVENT_BYTES + (old == null ? 0 : old.length());
-  }
-
   /// A history without events, which begins at this revision.
   static KeyHistory startingAt(long revision) {
     return new KeyHistory(
         TreePMap.empty(),
         Chunk.startingAt(revision),
-        PackedHistory.NONE,
+        SealedHistory.NONE,
         TreePMap.empty(),
         0,
         0,
@@ -140,66 +127,53 @@ record KeyHistory(
     return new KeyHistory(
         follows ? full.plus(open.start(), open) : full,
         next,
-        packed,
-        checkpoints,
+        sealed,
+        trees,
         recentEvents,
         bytes + next.bytes() - (follows ? 0 : open.bytes()),
         heapBytes + next.heapBytes() - (follows ? 0 : open.heapBytes()),
         isLong);
   }
 
-  /// Counts new events, and adds a checkpoint before them if one is due.
+  /// Counts new events, and keeps the tree before them if one is due.
   KeyHistory counting(long last, KeyTree before, int events) {
-    return recentEvents + events > CHECKPOINT_EVENTS
+    return recentEvents + events > TREE_EVENTS
         ? new KeyHistory(
-            full, open, packed, checkpoints.plus(last, before), events, bytes, heapBytes, isLong)
+            full, open, sealed, trees.plus(last, before), events, bytes, heapBytes, isLong)
         : new KeyHistory(
-            full, open, packed, checkpoints, recentEvents + events, bytes, heapBytes, isLong);
+            full, open, sealed, trees, recentEvents + events, bytes, heapBytes, isLong);
   }
 
-  /// The length of the previous values that are outside the heap.
+  /// The length of the blocks, and of the previous values that are outside the heap.
   long largeBytes() {
-    return packed.blocks().stream().mapToLong(block -> block.largeBytes(first())).sum()
-        + unpacked().values().stream().mapToLong(Chunk::largeBytes).sum()
+    return sealed.blocks().stream().mapToLong(block -> block.largeBytes(first())).sum()
+        + unsealed().values().stream().mapToLong(Chunk::largeBytes).sum()
         + open.largeBytes();
   }
 
   /// The full chunks that still have their events.
-  TreePMap<Long, Chunk> unpacked() {
-    return full.tailMap(packed.end());
+  TreePMap<Long, Chunk> unsealed() {
+    return full.tailMap(sealed.end());
   }
 
-  /// The same history, with more of its events packed.
-  KeyHistory withPacked(PackedHistory longer) {
+  /// The same history, with more of its events sealed.
+  KeyHistory withSealed(SealedHistory longer) {
     TreePMap<Long, Chunk> chunks = full;
-    for (Chunk chunk : unpacked().headMap(longer.end()).values()) {
+    for (Chunk chunk : unsealed().headMap(longer.end()).values()) {
       chunks = chunks.plus(chunk.start(), chunk.withoutEvents());
     }
-    TreePMap<Long, KeyTree> needed = checkpoints.tailMap(longer.end());
+    TreePMap<Long, KeyTree> needed = trees.tailMap(longer.end());
     return new KeyHistory(
         chunks, open, longer.since(first()), needed, recentEvents, bytes, heapBytes, isLong);
   }
 
-  @FunctionalInterface
-  interface LargeVisitor {
-    /// @param pair takes time if the pair is packed
-    void visit(LargeValue value, Supplier<KeyValue> pair);
-
-    default void visitIfLarge(KeyValue pair) {
-      LargeValue value = pair.largeValue();
-      if (value != null) {
-        visit(value, () -> pair);
-      }
-    }
-  }
-
-  /// Passes on the large values of all revisions.
+  /// Passes on the pairs that are not only in blocks, of all revisions.
   ///
   /// @param newest all keys after the last event
-  void forEachLarge(KeyTree newest, LargeVisitor visitor) {
-    packed.blocks().forEach(block -> block.forEachLarge(first(), visitor));
-    at(Math.max(first(), packed.end()), KeyRange.ALL, newest).forEach(visitor::visitIfLarge);
-    chunks().forEach(chunk -> chunk.events().forEach(it -> visitor.visitIfLarge(it.pair())));
+  void forEachUnsealed(KeyTree newest, Consumer<KeyValue> action) {
+    at(Math.max(first(), sealed.end()), KeyRange.ALL, newest).forEach(action);
+    unsealed().values().forEach(chunk -> chunk.events().forEach(it -> action.accept(it.pair())));
+    open.events().forEach(it -> action.accept(it.pair()));
   }
 
   /// All chunks, the oldest first.
@@ -213,7 +187,7 @@ record KeyHistory(
   KeyHistory asLong() {
     return isLong
         ? this
-        : new KeyHistory(full, open, packed, checkpoints, recentEvents, bytes, heapBytes, true);
+        : new KeyHistory(full, open, sealed, trees, recentEvents, bytes, heapBytes, true);
   }
 
   /// The same history, followed by a gap up to a later revision with the same keys.
@@ -309,8 +283,8 @@ record KeyHistory(
     return new KeyHistory(
         older,
         last,
-        packed.since(first),
-        checkpoints.tailMap(first),
+        sealed.since(first),
+        trees.tailMap(first),
         recentEvents,
         size.all(),
         size.inHeap(),
@@ -326,16 +300,16 @@ record KeyHistory(
   ///
   /// @param newest all keys after the last event
   Collection<KeyValue> at(long revision, KeyRange range, KeyTree newest) {
-    return revision < packed.end()
-        ? packed.at(revision, range)
+    return revision < sealed.end()
+        ? sealed.at(revision, range)
         : undoneTo(revision, range, newest).in(range);
   }
 
-  /// A tree whose keys within a range are those of a revision that is not packed.
+  /// A tree whose keys within a range are those of a revision that is not sealed.
   KeyTree undoneTo(long revision, KeyRange range, KeyTree newest) {
-    Map.Entry<Long, KeyTree> checkpoint = checkpoints.ceilingEntry(revision);
-    KeyTree keys = checkpoint == null ? newest : checkpoint.getValue();
-    long later = checkpoint == null ? open.end() : checkpoint.getKey();
+    Map.Entry<Long, KeyTree> tree = nextTree(revision, newest);
+    KeyTree keys = tree.getValue();
+    long later = tree.getKey();
     while (later > revision) {
       Chunk chunk = chunkOf(later - 1);
       for (KeyChange event :
@@ -351,14 +325,25 @@ record KeyHistory(
     return keys;
   }
 
+  /// The first tree from a revision on, with its own revision.
+  Map.Entry<Long, KeyTree> nextTree(long revision, KeyTree newest) {
+    Map.Entry<Long, KeyTree> old = trees.ceilingEntry(revision);
+    return old == null ? Map.entry(open.end(), newest) : old;
+  }
+
+  /// About the number of events between two revisions that are not sealed, and no less.
+  int eventsBetween(long revision, long later) {
+    return full.subMap(Math.min(chunkOf(revision).start(), later), later).values().stream()
+            .mapToInt(it -> it.events().size())
+            .sum()
+        + (later > open.start() ? open.events().size() : 0);
+  }
+
   /// Drops everything before a revision. This frees the memory of values that only older revisions
   /// have.
   KeyHistory since(long revision) {
     Chunk old = chunkOf(revision);
-    Chunk rest = Chunk.startingAt(revision).with(eventsAfter(revision, KeyRange.ALL));
-    if (revision < packed.end()) {
-      rest = rest.withoutEvents();
-    }
+    Chunk rest = after(revision, old);
     if (revision >= open.start()) {
       return keeping(TreePMap.empty(), rest, new Lengths(rest.bytes(), rest.heapBytes()));
     }
@@ -370,20 +355,32 @@ record KeyHistory(
     return keeping(left, open, size);
   }
 
+  /// The rest of a chunk after one of its revisions. It reads no block.
+  private Chunk after(long revision, Chunk chunk) {
+    if (revision >= sealed.end() || revision >= chunk.end()) {
+      return Chunk.startingAt(revision).with(eventsAfter(revision, KeyRange.ALL));
+    }
+    HistoryBlock block = sealed.blockAfter(revision);
+    return new Chunk(
+        revision,
+        chunk.end(),
+        EventList.EMPTY,
+        block.bytes(revision, chunk.end()),
+        block.heapBytes(revision, chunk.end()),
+        0);
+  }
+
   /// The events after a revision that is not older than [#first], up to the end of a chunk; empty
   /// if there are none. Events of other keys than the wanted ones may be missing, except for the
   /// last.
   List<KeyChange> eventsAfter(long revision, KeyRange wanted) {
     Chunk chunk = chunkOf(revision);
-    return revision < packed.end()
-        ? packed.events(revision, chunk.end(), wanted)
+    return revision < sealed.end() && revision < chunk.end()
+        ? sealed.blockAfter(revision).events(revision, chunk.end(), wanted)
         : chunk.events().subList(chunk.after(revision), chunk.events().size());
   }
 
-  /// The new pairs of a chunk's events, for a snapshot. They may lack their creation and version.
-  List<KeyValue> writesOf(Chunk chunk) {
-    return chunk.start() < packed.end()
-        ? packed.writes(chunk.start(), chunk.end())
-        : chunk.events().stream().map(KeyChange::pair).toList();
+  List<KeyChange> eventsOf(Chunk chunk) {
+    return chunk.start() < sealed.end() ? eventsAfter(chunk.start(), KeyRange.ALL) : chunk.events();
   }
 }

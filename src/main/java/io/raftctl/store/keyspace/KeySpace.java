@@ -3,6 +3,8 @@ package io.raftctl.store.keyspace;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.Values;
+import io.raftctl.store.history.BlockCopy;
+import io.raftctl.store.history.HistoryBlock;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
@@ -19,6 +21,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
@@ -221,7 +224,8 @@ public final class KeySpace implements StateMachine.State {
     return KEY_HEAP_BYTES * pairs.size() + length.inHeap() + history.heapBytes();
   }
 
-  /// The length of the large values, with those in the history. It takes time for each 64 events.
+  /// The length of the blocks and of the large values, with those in the history. It takes time for
+  /// each 64 events.
   public long largeBytes() {
     return length.all() - length.inHeap() + history.largeBytes();
   }
@@ -354,7 +358,11 @@ public final class KeySpace implements StateMachine.State {
     return history.isLong() ? this : withHistory(history.asLong());
   }
 
+  @SuppressWarnings("ReferenceEquality") // A comparison of the content would take long.
   KeySpace withHistory(KeyHistory other) {
+    if (other == history) {
+      return this;
+    }
     return new KeySpace(revision, compacted, pairs, leases, length, other, unrecorded, policy);
   }
 
@@ -392,14 +400,40 @@ public final class KeySpace implements StateMachine.State {
     KeySpaceFormat.write(this, target);
   }
 
+  /// Passes on the large values of all revisions, and the parts of the blocks.
   @Override
   public void forEachLargeValue(Consumer<LargeValue> action) {
-    history.forEachLarge(pairs, (value, _) -> action.accept(value));
+    blocks().forEach(block -> block.forEachLarge(history.first(), action));
+    history.forEachUnsealed(
+        pairs,
+        pair -> {
+          if (pair.largeValue() instanceof LargeValue value) {
+            action.accept(value);
+          }
+        });
   }
 
-  /// Passes on the pairs with large values, of all revisions in the history.
-  public void forEachLargePair(Consumer<KeyValue> action) {
-    history.forEachLarge(pairs, (_, pair) -> action.accept(pair.get()));
+  /// Passes on the pairs of some large values, of all revisions. It may wait for the disk, and
+  /// leaves out those that only a corrupt block has.
+  public void forEachLargePair(Predicate<LargeValue> isWanted, Consumer<KeyValue> action) {
+    history.forEachUnsealed(
+        pairs,
+        pair -> {
+          if (pair.largeValue() instanceof LargeValue value && isWanted.test(value)) {
+            action.accept(pair);
+          }
+        });
+    blocks().forEach(block -> block.forEachLargePair(history.first(), isWanted, action));
+  }
+
+  /// The blocks of the history, the oldest first.
+  public List<HistoryBlock> blocks() {
+    return history.sealed().blocks();
+  }
+
+  /// An empty copy of one of these blocks, for its repair.
+  public BlockCopy beginCopy(HistoryBlock block, int valueBytesMax) {
+    return new BlockCopy(block, history.first(), valueBytesMax);
   }
 
   /// The keys of a range, in the order of their bytes.
@@ -445,7 +479,7 @@ public final class KeySpace implements StateMachine.State {
   /// The work for a read at an old revision, counted in keys. Most events are only looked at.
   private long undone(Request.Operation operation) {
     return operation instanceof Request.Range range && range.revision() > 0
-        ? Math.clamp(revision - range.revision(), 0, KeyHistory.CHECKPOINT_EVENTS)
+        ? Math.clamp(revision - range.revision(), 0, KeyHistory.TREE_EVENTS)
             / (range.keys().isSingleKey() ? 32 : 1)
         : 0;
   }

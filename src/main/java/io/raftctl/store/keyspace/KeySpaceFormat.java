@@ -1,9 +1,14 @@
 package io.raftctl.store.keyspace;
 
+import static io.raftctl.store.history.EventFormat.DELETION;
+import static io.raftctl.store.history.EventFormat.FIRST;
+import static io.raftctl.store.history.EventFormat.LEASED;
 import static io.raftctl.store.request.FieldFormat.require;
 
 import io.raftctl.statemachine.StateInput;
 import io.raftctl.statemachine.StateOutput;
+import io.raftctl.store.history.BlockOutput;
+import io.raftctl.store.history.EventFormat;
 import io.raftctl.store.keyspace.KeyHistory.Chunk;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.FieldFormat;
@@ -18,7 +23,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,8 @@ import org.pcollections.TreePSet;
 /// The chunks are kept as they are, because they decide which revisions are dropped next. In
 /// version 2, each chunk begins where the previous one ends. From version 3 on it may begin later.
 ///
+/// A checkpoint of a history with blocks differs as [SealedFormat] describes.
+///
 /// Until the store records revisions, the format is version 1, that of release 0.1.0: version (1
 /// byte), number of keys (8), then key (bytes) and value (bytes) of each, in the order of
 /// [KeySpace#pairsInTextOrder].
@@ -58,9 +64,6 @@ public final class KeySpaceFormat {
 
   private static final long END = -1;
 
-  private static final int DELETION = 1;
-  private static final int FIRST = 2;
-  private static final int LEASED = 4;
   private static final int ALARM = 1;
   private static final int EXPIRING_COUNTERS = 2;
 
@@ -82,6 +85,14 @@ public final class KeySpaceFormat {
   }
 
   private static void writeHistory(KeySpace space, DataOutputStream out) throws IOException {
+    KeyHistory history = space.history();
+    SealedFormat sealed =
+        out instanceof BlockOutput checkpoint && !space.blocks().isEmpty()
+            ? new SealedFormat(history, checkpoint)
+            : null;
+    if (sealed != null) {
+      sealed.writeDescription();
+    }
     if (space.settings().equals(Request.Settings.DEFAULT)) {
       out.writeByte(space.history().hasGaps() ? WITH_GAPS : VERSION);
     } else {
@@ -96,17 +107,23 @@ public final class KeySpaceFormat {
       out.writeLong(lease.ttlSeconds());
       out.writeLong(lease.remainingSeconds());
     }
-    List<Chunk> chunks = space.history().chunks();
-    Collection<KeyValue> first =
-        space.history().at(chunks.getFirst().start(), KeyRange.ALL, space.pairs());
-    out.writeLong(first.size());
-    for (KeyValue pair : first) {
-      FieldFormat.write(pair, out);
+    if (sealed == null) {
+      Collection<KeyValue> first = history.at(history.first(), KeyRange.ALL, space.pairs());
+      out.writeLong(first.size());
+      for (KeyValue pair : first) {
+        FieldFormat.write(pair, out);
+      }
+    } else {
+      sealed.writeFirstKeys();
     }
-    out.writeBoolean(space.history().isLong());
-    for (Chunk chunk : chunks) {
-      out.writeLong(chunk.start());
-      write(space.history().writesOf(chunk), chunk.start(), out);
+    out.writeBoolean(history.isLong());
+    for (Chunk chunk : history.chunks()) {
+      if (sealed != null && chunk.start() < history.sealed().end()) {
+        sealed.writeChunk(chunk);
+      } else {
+        out.writeLong(chunk.start());
+        writeEvents(history.eventsOf(chunk), chunk.start(), out);
+      }
     }
     out.writeLong(END);
     for (long member : space.alarms()) {
@@ -118,15 +135,13 @@ public final class KeySpaceFormat {
     }
   }
 
-  private static void write(List<KeyValue> events, long start, DataOutputStream out)
+  static void writeEvents(List<KeyChange> events, long start, DataOutputStream out)
       throws IOException {
     out.writeInt(events.size());
     long revision = start;
-    for (KeyValue pair : events) {
-      int flags = pair.isDeletion() ? DELETION : 0;
-      flags |= pair.modRevision() > revision ? FIRST : 0;
-      flags |= pair.lease() != 0 ? LEASED : 0;
-      out.writeByte(flags);
+    for (KeyChange event : events) {
+      KeyValue pair = event.pair();
+      out.writeByte(EventFormat.flags(pair, revision));
       FieldFormat.write(pair.key(), out);
       if (!pair.isDeletion()) {
         FieldFormat.writeValue(pair, out);
@@ -142,8 +157,12 @@ public final class KeySpaceFormat {
   public static KeySpace read(InputStream written) throws IOException {
     DataInputStream in = written instanceof StateInput it ? it : new DataInputStream(written);
     int version = in.readUnsignedByte();
+    if (version == SealedFormat.MARK && in instanceof StateInput checkpoint) {
+      SealedFormat.Description sealed = SealedFormat.readDescription(checkpoint);
+      return readHistory(in, in.readUnsignedByte(), sealed);
+    }
     if (version >= VERSION && version <= WITH_SETTINGS) {
-      return readHistory(in, version);
+      return readHistory(in, version, null);
     }
     if (version != WITHOUT_REVISIONS) {
       throw new IOException(
@@ -186,7 +205,9 @@ public final class KeySpaceFormat {
     return census.finish(revision);
   }
 
-  private static KeySpace readHistory(DataInputStream in, int version) throws IOException {
+  private static KeySpace readHistory(
+      DataInputStream in, int version, SealedFormat.@Nullable Description sealed)
+      throws IOException {
     Request.Settings settings =
         version == WITH_SETTINGS
             ? new Request.Settings(in.readLong(), in.readBoolean())
@@ -200,38 +221,13 @@ public final class KeySpaceFormat {
       Lease lease = Lease.granted(id, ttlSeconds).withRemaining(in.readLong());
       leases = leases.plus(id, lease);
     }
-    KeyTree pairs = readKeys(in);
+    HistoryReader reader = new HistoryReader(in, sealed);
     boolean isLong = in.readBoolean();
-    KeyHistory history = KeyHistory.startingAt(0);
-    long revision = 0;
     for (long start = in.readLong(); start != END; start = in.readLong()) {
-      require(
-          revision == 0
-              ? start > 0
-              : start == revision || (version >= WITH_GAPS && start > revision));
-      history = history.withOpen(Chunk.startingAt(start), revision != 0);
-      revision = start;
-      KeyTree keys = pairs;
-      KeyTree before = pairs; // All keys at the previous revision.
-      boolean hasDeleted = false; // Whether the current revision has a deletion.
-      List<KeyChange> events = new ArrayList<>();
-      for (int left = in.readInt(); left > 0; left--) {
-        int flags = in.readUnsignedByte();
-        if ((flags & FIRST) != 0) {
-          before = pairs;
-          revision++;
-        }
-        Bytes key = FieldFormat.bytes(in);
-        KeyValue old = pairs.get(key);
-        KeyValue pair = pair(flags, revision, key, old, in);
-        hasDeleted = pair.isDeletion() || (hasDeleted && (flags & FIRST) == 0);
-        boolean mayBeChangedTwice = old == null ? hasDeleted : old.modRevision() == revision;
-        events.add(new KeyChange(pair, mayBeChangedTwice ? before.get(key) : old));
-        pairs = pairs.with(pair);
-      }
-      history =
-          history.withOpen(history.open().with(events), false).counting(start, keys, events.size());
+      reader.readChunk(start, version >= WITH_GAPS);
     }
+    KeyHistory history = reader.history();
+    long revision = history.open().end();
     require(revision != 0);
     TreePSet<Long> alarms = TreePSet.empty();
     int mark = in.read();
@@ -242,25 +238,14 @@ public final class KeySpaceFormat {
         revision,
         // The snapshot may name the revision after the newest one, which has the same meaning.
         revision > 1 ? Math.min(compacted, revision) : compacted,
-        pairs,
+        reader.keys(),
         leases,
         isLong ? history.asLong() : history,
         new KeySpace.Policy(settings, alarms, mark == EXPIRING_COUNTERS));
   }
 
-  private static KeyTree readKeys(DataInputStream in) throws IOException {
-    List<KeyValue> sorted = new ArrayList<>();
-    for (long left = in.readLong(); left > 0; left--) {
-      KeyValue pair = FieldFormat.pair(in);
-      require(!pair.isDeletion());
-      require(sorted.isEmpty() || sorted.getLast().key().compareTo(pair.key()) < 0);
-      sorted.add(pair);
-    }
-    return KeyTree.ofSorted(sorted);
-  }
-
   /// Reads the rest of an event, and returns its key after the change.
-  private static KeyValue pair(
+  static KeyValue pair(
       int flags, long revision, Bytes key, @Nullable KeyValue old, DataInputStream in)
       throws IOException {
     if ((flags & DELETION) != 0) {

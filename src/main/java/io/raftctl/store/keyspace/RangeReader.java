@@ -23,6 +23,15 @@ final class RangeReader {
     return isLimitedFirst(range) ? Math.min(range.limit(), found - 1) + 1 : found;
   }
 
+  /// The number of keys that a request has in memory at once.
+  static long keysHeld(Request.Range range, long found) {
+    if (range.countOnly()) {
+      return 0;
+    }
+    boolean isStreamed = range.limit() > 0 && range.sort().equals(Request.Sort.BY_KEY);
+    return isStreamed ? Math.min(range.limit(), found) : keysRead(range, found);
+  }
+
   /// Whether the limit applies before the sort.
   private static boolean isLimitedFirst(Request.Range range) {
     return range.limit() > 0

@@ -4,6 +4,7 @@ import static io.raftctl.store.request.StoreException.require;
 
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.Values;
+import io.raftctl.store.history.EventSize;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyValue;
@@ -195,7 +196,7 @@ final class Update {
     boolean isFirst = eventBytes == 0;
     firstKey = isFirst || key.compareTo(firstKey) < 0 ? key : firstKey;
     lastKey = isFirst || key.compareTo(lastKey) > 0 ? key : lastKey;
-    eventBytes += KeyHistory.bytes(event);
+    eventBytes += EventSize.bytes(event);
     isUnrecorded |= eventBytes > before.writeBytesMax() || events.size() == EVENTS_MAX;
     if (isUnrecorded) {
       events.clear();

@@ -20,10 +20,9 @@
 /// - **For MVCC, the store's history keeps the changes, and the whole tree after every 8,192nd.**
 ///   An old revision costs little more than its value, and compaction drops whole parts. Cost: a
 ///   read at an old revision undoes up to 8,192 changes.
-/// - **The older part of a long history is packed into arrays, and its small values go to files.**
-///   Packing within the heap would keep the values. Files for all values would keep the objects,
-///   and make a read of a current key wait for the disk. Cost: another thread handles each event
-///   once more, and a snapshot has to look up each new value.
+/// - **The older part of a long history is sealed into blocks, which are written once**
+///   ([io.raftctl.store.history]). A checkpoint refers to them, and a start does not read them.
+///   Cost: another thread handles each event once more, and old reads wait for the disk.
 /// - **The limit of the history and the alarm of the quota are entries of the log.** All nodes drop
 ///   the same revisions, whatever their options and their memory are. Cost: a leader with another
 ///   setting changes it for all.

@@ -27,12 +27,12 @@ public final class FieldFormat {
   private FieldFormat() {}
 
   @FunctionalInterface
-  interface Writer<T> {
+  public interface Writer<T> {
     void write(T element, DataOutputStream out) throws IOException;
   }
 
   @FunctionalInterface
-  interface Reader<T> {
+  public interface Reader<T> {
     T read(DataInputStream in) throws IOException;
   }
 
@@ -75,7 +75,7 @@ public final class FieldFormat {
     return Bytes.wrap(content);
   }
 
-  static <T> void write(List<? extends T> list, DataOutputStream out, Writer<T> each)
+  public static <T> void write(List<? extends T> list, DataOutputStream out, Writer<T> each)
       throws IOException {
     out.writeInt(list.size());
     for (T element : list) {
@@ -84,7 +84,7 @@ public final class FieldFormat {
   }
 
   /// Reads a list. Its count reserves no memory, because damaged bytes may contain a huge count.
-  static <T> List<T> list(DataInputStream in, Reader<T> each) throws IOException {
+  public static <T> List<T> list(DataInputStream in, Reader<T> each) throws IOException {
     List<T> list = new ArrayList<>();
     try {
       int count = in.readInt();
@@ -148,7 +148,7 @@ public final class FieldFormat {
   }
 
   /// Writes a number in few bytes if it is small and not negative.
-  static void writeNumber(long number, DataOutputStream out) throws IOException {
+  public static void writeNumber(long number, DataOutputStream out) throws IOException {
     long left = number;
     while ((left & ~0x7fL) != 0) {
       out.writeByte((int) (left & 0x7f) | 0x80);
@@ -157,7 +157,7 @@ public final class FieldFormat {
     out.writeByte((int) left);
   }
 
-  static long number(DataInputStream in) throws IOException {
+  public static long number(DataInputStream in) throws IOException {
     long number = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       int part = in.readUnsignedByte();

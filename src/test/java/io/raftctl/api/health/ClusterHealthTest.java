@@ -81,6 +81,7 @@ class ClusterHealthTest {
           2.damage="entry7" | 1 | corrupt-data | entry7
           2.awaitedTerms=["3"] | 0 | lost-vote | Node 2
           2.diskFull=true 1>2.stalledMillis=5000 | 0 | disk-full | node 2 is full
+          2.freeBytes=1073741824 2.snapshotBytes=536870912 | 1 | disk-nearly-full | 1.0GiB are free
           2.freeBytes=52428800 | 1 | disk-nearly-full | 50.0MiB are free
           1.memoryFull=true 1.heapUsedBytes=2100 | -1 | heap-full | -Xmx
           3.heapUsedBytes=1700 | 1 | heap-nearly-full | node 3

@@ -125,7 +125,9 @@ class SimulationTest {
             .filter(it -> it.count(Mark.FULL_DISK_FREED) > 0)
             .findFirst()
             .orElseThrow();
-    assertThat(List.of(Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED, Mark.HISTORY_PACKED))
+    assertThat(
+            List.of(
+                Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED, Mark.BLOCK_SEALED, Mark.BLOCK_DROPPED))
         .allMatch(mark -> reached.count(mark) > 0);
   }
 

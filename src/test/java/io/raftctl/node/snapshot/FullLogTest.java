@@ -19,7 +19,7 @@ class FullLogTest {
     node.disk.limit(node.disk.used());
     IntStream.range(0, 3).forEach(_ -> node.pass());
     node.disk.limit(node.disk.used());
-    node.snapshots.saver().setLogFull(true);
+    node.isLogFull = true;
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.statemachine.LargeValue;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.offline.Verification;
 import io.raftctl.storage.snapshot.SnapshotFile;
@@ -51,7 +52,12 @@ class LargeValuesTest {
   void largeValuesCountForTheQuotaAndNotForTheHeap() {
     fill(node, 100, 100);
 
-    assertThat(node.valueBytes()).isEqualTo(100L * VALUE_BYTES);
+    long blockBytes =
+        node.space().blocks().stream()
+            .flatMap(block -> block.parts().stream())
+            .mapToLong(LargeValue::length)
+            .sum();
+    assertThat(node.valueBytes() - blockBytes).isEqualTo(100L * VALUE_BYTES);
     assertThat(node.space().bytes()).isEqualTo(100L * (130 + 512 + VALUE_BYTES) + 590);
     assertThat(node.space().heapBytes()).isEqualTo(100L * (140 + 250) + 590);
     assertThat(node.get("key 7").value()).isEqualTo(ValueNode.value(107));
@@ -369,7 +375,7 @@ class LargeValuesTest {
     node.apply(new Request.Txn(List.of(isOld), List.of(put), List.of()));
     assertThat(node.keys.needsCorruptValue()).isTrue();
     assertThatThrownBy(pair::value).isInstanceOf(UnreadableValueException.class);
-    assertThat(node.values.corrupt().in(node::space)).containsExactly(pair);
+    assertThat(node.values.corrupt().in(node::space).pairs()).containsExactly(pair);
     assertThat(node.values.corrupt().repair(pair, ValueNode.value(103).shared())).isFalse();
 
     assertThat(node.values.corrupt().repair(pair, ValueNode.value(102).shared())).isTrue();
@@ -403,7 +409,8 @@ class LargeValuesTest {
 
     started.pass();
 
-    assertThat(started.values.corrupt().in(started::space)).containsExactly(started.get("key 2"));
+    assertThat(started.values.corrupt().in(started::space).pairs())
+        .containsExactly(started.get("key 2"));
     assertThat(started.lines)
         .containsExactly("disk/values-00000001, byte 240: the checksum of a value does not match");
     assertThat(started.send(1_000)).isEmpty();
@@ -415,10 +422,10 @@ class LargeValuesTest {
     node.disk.rot("values-00000001", new byte[0]);
     assertThatThrownBy(node.get("key 2")::value).isInstanceOf(UnreadableValueException.class);
 
-    node.values.corrupt().checkNeighbours(node.space(), Integer.MAX_VALUE);
+    node.values.corrupt().checkNeighbours(node.space());
 
-    assertThat(node.values.corrupt().in(node::space)).hasSize(5);
-    assertThat(node.values.corrupt().takeAwaited(node.values.corrupt().in(node::space)))
+    assertThat(node.values.corrupt().in(node::space).pairs()).hasSize(5);
+    assertThat(node.values.corrupt().takeAwaited(node.values.corrupt().in(node::space).pairs()))
         .as("only the value that was read comes first")
         .hasSize(1);
   }

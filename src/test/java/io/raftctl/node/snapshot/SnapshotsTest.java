@@ -78,7 +78,7 @@ class SnapshotsTest {
     /// The time after which a failed request is repeated.
     void ticks() {
       for (int tick = 0; tick < 1000; tick++) {
-        snapshots.saver().tick();
+        snapshots.saver().tick(false);
       }
     }
 

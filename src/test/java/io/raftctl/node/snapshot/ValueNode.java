@@ -72,6 +72,7 @@ final class ValueNode {
   private final Deque<Runnable> background = new ArrayDeque<>();
   private final List<Message> sent = new ArrayList<>();
 
+  boolean isLogFull;
   private boolean isWoken;
 
   /// Starts from the disk.
@@ -181,7 +182,7 @@ final class ValueNode {
   void pass() {
     for (int tick = 0; tick < 50; tick++) {
       values.tick();
-      snapshots.saver().tick();
+      snapshots.saver().tick(isLogFull);
       snapshots.received().tick();
     }
     work();

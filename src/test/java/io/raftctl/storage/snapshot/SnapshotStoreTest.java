@@ -265,7 +265,7 @@ final class SnapshotStoreTest {
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("to cluster 'test', not to 'other'");
     ByteBuffer newer = ByteBuffer.wrap(disk.contents(name));
-    newer.putInt(SnapshotFormat.VERSION_AT, 3);
+    newer.putInt(SnapshotFormat.VERSION_AT, 4);
     int checksumAt = newer.getInt(SnapshotFormat.LENGTH_AT) - 4;
     CRC32C crc = new CRC32C();
     crc.update(newer.array(), 0, checksumAt);
@@ -273,7 +273,7 @@ final class SnapshotStoreTest {
     disk.rot(name, newer.array());
     assertThatThrownBy(() -> start(disk, 0))
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining("format version 3");
+        .hasMessageContaining("format version 4");
     assertThat(disk.contents()).containsExactly(name);
   }
 

@@ -111,7 +111,7 @@ class KeyHistoryTest {
     SplittableRandom random = new SplittableRandom(1);
     KeySpace space = KeySpace.EMPTY.withRevisions();
     TreeMap<Long, List<KeyValue>> copies = new TreeMap<>();
-    for (int i = 0; i < 4 * KeyHistory.CHECKPOINT_EVENTS; i++) {
+    for (int i = 0; i < 4 * KeyHistory.TREE_EVENTS; i++) {
       Bytes key = Bytes.of("k" + random.nextInt(300));
       boolean deletes = random.nextInt(200) == 0;
       Request.Operation put = Request.Put.of(key, Bytes.of("v" + i));
@@ -122,7 +122,7 @@ class KeyHistoryTest {
         copies.put(space.revision(), at(space, 0));
       }
     }
-    assertThat(space.history().checkpoints()).hasSizeBetween(2, 5);
+    assertThat(space.history().trees()).hasSizeBetween(2, 5);
     KeyRange some = KeyRange.prefix(Bytes.of("k1"));
     for (KeySpace keys : List.of(space, read(written(space)))) {
       for (Map.Entry<Long, List<KeyValue>> copy : copies.tailMap(9_000L).entrySet()) {
@@ -132,7 +132,7 @@ class KeyHistoryTest {
       }
     }
     KeySpace compacted = after(space, new Request.Compact(space.revision()));
-    assertThat(compacted.history().checkpoints()).isEmpty();
+    assertThat(compacted.history().trees()).isEmpty();
   }
 
   /// Every node undoes these events between two heartbeats, so servers limit their number.

@@ -11,6 +11,8 @@ import java.util.random.RandomGenerator;
 /// key, and read the keys of all clients.
 final class RandomStoreRequests {
   private static final int KEYS = 5;
+  private static final int BATCH_KEYS = 24;
+  private static final int BATCH_CHANGES = 12;
   private static final List<Request.Target> TARGETS =
       List.of(Request.Target.values()).subList(1, Request.Target.values().length);
 
@@ -73,6 +75,24 @@ final class RandomStoreRequests {
     return new Request.Txn(compares, List.of(read, put, second, read), List.of(put, read));
   }
 
+  /// A transaction that changes keys of its own. It seldom reaches the last of them.
+  Request.Txn batch(String value) {
+    List<Request.Operation> changes =
+        new ArrayList<>(List.of(Request.Put.of(key(), Bytes.of(value))));
+    int first = Math.min(random.nextInt(BATCH_KEYS), random.nextInt(BATCH_KEYS));
+    for (int number = first; number < first + BATCH_CHANGES; number++) {
+      Bytes key = Bytes.of("sb" + number);
+      String letter = Character.toString(random.nextInt('a', 'z'));
+      changes.add(
+          switch (random.nextInt(6)) {
+            case 0 -> new Request.DeleteRange(KeyRange.key(key), false);
+            case 1 -> Request.Put.of(key, Bytes.of(value));
+            default -> Request.Put.of(key, Bytes.of(letter)); // One byte is small in every world.
+          });
+    }
+    return new Request.Txn(List.of(), changes, List.of());
+  }
+
   private Request.Compare compare() {
     Request.Target target = TARGETS.get(random.nextInt(TARGETS.size()));
     Request.Relation[] relations = Request.Relation.values();
@@ -90,6 +110,6 @@ final class RandomStoreRequests {
   }
 
   Request.Compact compact() {
-    return new Request.Compact(Math.max(1, known - random.nextInt(20)));
+    return new Request.Compact(revision(Math.max(1, known)));
   }
 }

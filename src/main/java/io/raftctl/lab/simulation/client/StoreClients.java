@@ -100,6 +100,7 @@ public final class StoreClients {
       case PUT -> write(process, requests.put(unique(name)), _ -> {});
       case DELETE -> write(process, requests.delete(), _ -> {});
       case TXN -> write(process, requests.txn(unique(name)), _ -> {});
+      case BATCH -> write(process, requests.batch(unique(name)), _ -> {});
       case COMPACT -> write(process, requests.compact(), _ -> {});
       case READ -> read(process, requests);
       case WATCH -> watch(process, requests, name);
@@ -328,7 +329,7 @@ public final class StoreClients {
   /// Most watches begin with the next change, and their client writes without waiting for the
   /// confirmation.
   private void watch(ClientProcess process, RandomStoreRequests requests, String name) {
-    long from = process.random.nextInt(3) == 0 ? 1 + answered : 0;
+    long from = process.random.nextInt(3) == 0 ? 1 + requests.revision(Math.max(1, answered)) : 0;
     SimulatedWatch watch = new SimulatedWatch(this, process, requests.keys(), from);
     watches.add(watch);
     SimulatedNode node = process.anyNode();

@@ -67,6 +67,10 @@ public enum Mark {
   /// A value file is removed, because its values are old or were moved.
   VALUE_FILE_REMOVED,
   VALUE_REPAIRED,
+  /// A node seals old events into a block, which follows another one.
+  BLOCK_SEALED,
+  /// A compaction drops a block, and later ones remain.
+  BLOCK_DROPPED,
   /// A node frees its memory before it loads a snapshot.
   STATE_DISCARDED,
   DEFRAGMENTED,
@@ -74,8 +78,6 @@ public enum Mark {
   STATE_ABANDONED,
   /// Deletions free disks that the data have filled.
   FULL_DISK_FREED,
-  /// Old events move into arrays, and their small values into files.
-  HISTORY_PACKED,
   /// A majority has an entry of an earlier term, and the leader is cut off before it commits it.
   FIGURE_8,
   MEMBERS_CHANGED,

@@ -37,6 +37,8 @@ import io.raftctl.statemachine.LargeValue;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RoundTrips;
@@ -71,6 +73,7 @@ public final class NodeRun implements AutoCloseable {
 
   private final SimulatedThreads threads;
   private final AssembledNode assembled;
+  private final KeyValueStore keys;
   private final ObservedStore store;
   private final NodeStorage storage;
   final NodeLoop loop;
@@ -125,6 +128,7 @@ public final class NodeRun implements AutoCloseable {
 
     work = new TurnWork(id, config.limits().messageBytesMax());
     ObservedMachine observed = new ObservedMachine(node, work);
+    keys = observed.keys();
     NodeSetup setup = setup(config, observed);
     assembled =
         new AssembledNode(
@@ -147,9 +151,7 @@ public final class NodeRun implements AutoCloseable {
     directory.recordStateMachine();
     turnCoverage = new TurnCoverage(world.coverage());
     invariants = new NodeInvariants(loop.raft(), store, config.limits());
-    services =
-        new SimulatedServices(
-            node, this, start.running(), replies == null ? observed.keys() : null);
+    services = new SimulatedServices(node, this, start.running(), replies == null ? keys : null);
     peering().known().connect(connections);
     assembled.begin();
     assembled.startTicksAt(1_000 * (node.clock().micros() - random.nextLong(node.tickMicros())));
@@ -366,7 +368,7 @@ public final class NodeRun implements AutoCloseable {
       if (raft.commitIndex() > commit) {
         world.trace().show(id.value(), NodeRun.this::progress);
       }
-      storageChecks.turned(loop, storage.held());
+      storageChecks.turned(loop, storage.held(), (KeySpace) keys.state());
       node.turned(loop);
       if (raft.term() != term || raft.role() != role) {
         world.note(id, id + " is " + raft.role() + " of term " + raft.term());

@@ -166,9 +166,9 @@ final class ObservedMachine implements StoreMachine {
   }
 
   @Override
-  public void usePacked(State same) {
-    world.coverage().reach(Mark.HISTORY_PACKED);
-    machine.usePacked(same);
+  public void useSealed(State same) {
+
+    machine.useSealed(same);
   }
 
   @Override

@@ -18,9 +18,11 @@ import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.peers.PeerAdmission;
+import io.raftctl.service.store.EventSearch;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.ValueSearch;
 import io.raftctl.service.store.lease.LeaseService;
+import io.raftctl.store.history.BlockCopy;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.Link;
@@ -70,6 +72,13 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
     return send(
         to,
         (at, caller) -> CompletableFuture.completedFuture(at.store().findValues(caller, wanted)));
+  }
+
+  @Override
+  public CompletableFuture<EventSearch.Found> findEvents(Forwarding to, BlockCopy.Wanted wanted) {
+    return send(
+        to,
+        (at, caller) -> CompletableFuture.completedFuture(at.store().findEvents(caller, wanted)));
   }
 
   @Override

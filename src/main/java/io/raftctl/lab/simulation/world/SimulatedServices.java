@@ -63,7 +63,7 @@ public final class SimulatedServices implements Background {
   /// Keys and history reach their share of it after some dozens of writes.
   private static final long HEAP_BYTES = 64 << 10;
 
-  /// Enough for a history with several packed blocks.
+  /// Enough for a history with several blocks.
   private static final long HEAP_BYTES_TO_SCALE = 1 << 20;
 
   /// The limits of `raftctl node`, which keeps no history beyond a fixed amount.

@@ -8,11 +8,18 @@ import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.statemachine.LargeValue;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.snapshot.SnapshotNames;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.storage.values.CorruptValueException;
+import io.raftctl.store.history.HistoryBlock;
+import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /// Follows the snapshots, repairs and value files of one [NodeRun], for the invariants and the
 /// coverage.
@@ -35,6 +42,8 @@ final class StorageChecks {
 
   private long valueBytes;
 
+  private List<HistoryBlock> blocks = List.of();
+
   StorageChecks(SimulatedNode node) {
     this.node = node;
     this.id = node.id();
@@ -49,18 +58,67 @@ final class StorageChecks {
     }
   }
 
-  void turned(NodeLoop loop, List<Snapshot> snapshots) {
+  void turned(NodeLoop loop, List<Snapshot> snapshots, KeySpace keys) {
+    ValueStore values = loop.snapshots().values();
+    // Only the removal of a file and a new checkpoint can break a reference.
+    if (values.isUsed()
+        && !node.mayHaveCorruptValues()
+        && (values.files().bytes() < valueBytes || !snapshots.equals(held))) {
+      requireReadable(keys);
+      requireDurableCheckpoints();
+    }
+    countBlocks(keys.blocks());
     if (!snapshots.equals(held)) {
       held = snapshots;
       held.forEach(snapshot -> world.safety().holds(id, identified(snapshot)));
     }
     followRepairs(loop.raft());
-    countWork(loop.snapshots().values());
+    countWork(values);
     if (wasDiskFull != loop.isDiskFull()) {
       world.note(id, id + (wasDiskFull ? " has disk space again" : " is short of disk space"));
       world.coverage().reach(Mark.DISK_FULL_AND_HEALED, wasDiskFull ? 1 : 0);
       wasDiskFull = loop.isDiskFull();
     }
+  }
+
+  /// Writing a state finds its values in another way than a cleaning does.
+  private void requireReadable(KeySpace keys) {
+    try {
+      keys.write(OutputStream.nullOutputStream());
+      keys.forEachLargeValue(LargeValue::read);
+    } catch (IOException | UnreadableValueException e) {
+      throw new Violation("durability: node " + id + " has removed a value of its state", e);
+    }
+  }
+
+  /// Reads the checkpoints that a power cut would leave now.
+  private void requireDurableCheckpoints() {
+    SimulatedDisk afterCut = node.storage().copy(new SplittableRandom(world.nowMicros()));
+    afterCut.crash();
+    for (String name : afterCut.contents().stream().filter(SnapshotNames::isName).toList()) {
+      try {
+        var _ =
+            SnapshotStore.inspect(afterCut, SimulatedNode.CLUSTER, name, SnapshotReader::verify);
+      } catch (IOException e) {
+        Violation.unless(
+            !(e.getCause() instanceof CorruptValueException),
+            "durability: after a power cut of node %s: %s",
+            id,
+            e);
+      }
+    }
+  }
+
+  private void countBlocks(List<HistoryBlock> now) {
+    if (!now.isEmpty() && !blocks.isEmpty() && !now.equals(blocks)) {
+      world
+          .coverage()
+          .reach(Mark.BLOCK_SEALED, now.getLast().end() > blocks.getLast().end() ? 1 : 0);
+      world
+          .coverage()
+          .reach(Mark.BLOCK_DROPPED, now.getFirst().end() > blocks.getFirst().end() ? 1 : 0);
+    }
+    blocks = now;
   }
 
   private void followRepairs(Raft raft) {

@@ -2,6 +2,7 @@ package io.raftctl.service.store.watch;
 
 import io.raftctl.service.Background;
 import io.raftctl.service.store.local.NodeStore;
+import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
@@ -151,9 +152,9 @@ public final class ChangeNotifier {
         List<KeyChange> events = keys.events(next);
         events.forEach(this::report);
         reported = events.isEmpty() ? keys.revision() : events.getLast().revision();
-      } catch (StoreException compacted) {
-        // Events after `reported` are no longer in the history: a compaction has removed them, or
-        // this node has loaded a snapshot without them.
+      } catch (StoreException | UnreadableValueException missing) {
+        // A compaction has removed the events after `reported`, this node has loaded a snapshot
+        // without them, or their block is corrupt. Each watch finds that out by itself.
         watched.forEach(each -> each.changed(next));
         reported = keys.revision();
       }

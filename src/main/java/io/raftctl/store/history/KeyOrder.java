@@ -1,24 +1,26 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.history;
 
-import java.util.Arrays;
+import java.util.function.IntBinaryOperator;
 
 /// Sorts the indexes of keys, with a merge sort. Java's own sort needs an object for each index,
 /// and gives the compiler of a busy node much more work.
 final class KeyOrder {
-  private final byte[][] keys;
+  private final IntBinaryOperator compare;
   private final int[] order;
   private final int[] copy;
 
-  private KeyOrder(byte[][] keys) {
-    this.keys = keys;
-    this.order = new int[keys.length];
-    this.copy = new int[keys.length];
+  private KeyOrder(int count, IntBinaryOperator compare) {
+    this.compare = compare;
+    this.order = new int[count];
+    this.copy = new int[count];
   }
 
   /// Equal keys keep their order.
-  static int[] of(byte[][] keys) {
-    KeyOrder sorter = new KeyOrder(keys);
-    sorter.sort(0, keys.length);
+  ///
+  /// @param compare compares the keys with two indexes
+  static int[] of(int count, IntBinaryOperator compare) {
+    KeyOrder sorter = new KeyOrder(count, compare);
+    sorter.sort(0, count);
     return sorter.order;
   }
 
@@ -38,8 +40,7 @@ final class KeyOrder {
     int left = from;
     int right = middle;
     for (int at = from; left < middle; at++) {
-      boolean isRightFirst =
-          right < to && Arrays.compareUnsigned(keys[order[right]], keys[copy[left]]) < 0;
+      boolean isRightFirst = right < to && compare.applyAsInt(order[right], copy[left]) < 0;
       order[at] = isRightFirst ? order[right++] : copy[left++];
     }
   }

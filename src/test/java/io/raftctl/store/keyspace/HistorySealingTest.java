@@ -4,56 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.statemachine.LargeValue;
+import io.raftctl.store.history.BlockOptions;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
-import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A store that packs its history, compared with one that gets the same requests and does not.
-class HistoryPackingTest {
-  private static final HistoryPacking.Limits LIMITS = new HistoryPacking.Limits(0, 1, 2);
+/// A store that seals its history, compared with one that gets the same requests and does not.
+class HistorySealingTest {
+  private static final BlockOptions OPTIONS =
+      new BlockOptions(0, 1, 2, new BlockOptions.Layout(7, 300, 2, 5));
 
   private KeySpace plain = KeySpace.EMPTY.put(Bytes.of("old"), Bytes.of("1")).withRevisions();
-  private KeySpace packed = plain;
+  private KeySpace sealed = plain;
 
-  private record Stored(Bytes content) implements LargeValue {
-    @Override
-    public int length() {
-      return content.length();
-    }
+  private final HeapBlocks storage = new HeapBlocks(OPTIONS);
 
-    @Override
-    public byte[] read() {
-      return content.shared();
-    }
+  private UnaryOperator<KeySpace> seal() throws IOException {
+    return HistorySealing.seal(sealed, storage);
   }
 
-  /// Takes every second value out of the heap.
-  private static HistoryPacking.StoredValues store(List<KeyChange> events) {
-    return row -> {
-      KeyValue old = events.get(row).previous();
-      return old == null || row % 2 == 0 ? null : new Stored(old.value());
-    };
-  }
-
-  private HistoryPacking pack() throws IOException {
-    return HistoryPacking.run(packed, LIMITS, HistoryPackingTest::store);
-  }
-
-  private void packAll() throws IOException {
-    while (HistoryPacking.isDue(packed, LIMITS)) {
-      packed = pack().applyTo(packed);
+  private void sealAll() throws IOException {
+    while (HistorySealing.isDue(sealed, OPTIONS)) {
+      sealed = seal().apply(sealed);
     }
   }
 
@@ -62,13 +49,13 @@ class HistoryPackingTest {
     try {
       expected = plain.apply(request);
     } catch (StoreException refusal) {
-      assertThatThrownBy(() -> packed.apply(request)).hasMessage(refusal.getMessage());
+      assertThatThrownBy(() -> sealed.apply(request)).hasMessage(refusal.getMessage());
       return;
     }
-    KeySpace.Applied actual = packed.apply(request);
+    KeySpace.Applied actual = sealed.apply(request, storage);
     assertThat(actual.result()).as("%s", request).isEqualTo(expected.result());
     plain = expected.next();
-    packed = actual.next();
+    sealed = actual.next();
   }
 
   private void put(int count, int keys) throws StoreException {
@@ -94,13 +81,16 @@ class HistoryPackingTest {
   }
 
   private void assertSameContent(KeyRange watched) throws Exception {
-    assertThat(written(packed)).isEqualTo(written(plain));
-    assertThat(events(packed, watched)).isEqualTo(events(plain, watched));
-    assertThat(packed.bytes()).isEqualTo(plain.bytes());
-    assertThat(packed.heapBytes()).isEqualTo(plain.heapBytes());
-    List<LargeValue> stored = new ArrayList<>();
-    packed.forEachLargeValue(stored::add);
-    assertThat(packed.largeBytes()).isEqualTo(stored.stream().mapToLong(LargeValue::length).sum());
+    assertThat(written(sealed)).isEqualTo(written(plain));
+    assertThat(events(sealed, watched)).isEqualTo(events(plain, watched));
+    assertThat(sealed.bytes()).isEqualTo(plain.bytes());
+    assertThat(sealed.historyHeapBytes()).isEqualTo(plain.historyHeapBytes());
+    Set<LargeValue> kept = new HashSet<>();
+    sealed.forEachLargeValue(kept::add);
+    assertThat(events(sealed, KeyRange.ALL))
+        .map(event -> event.pair().largeValue())
+        .filteredOn(Objects::nonNull)
+        .allMatch(kept::contains);
   }
 
   @ParameterizedTest
@@ -110,7 +100,7 @@ class HistoryPackingTest {
     RandomRequests requests = new RandomRequests(seed);
     apply(new Request.Settings(seed % 2 == 0 ? 400_000 : Long.MAX_VALUE, false));
     for (int round = 0; round < 40; round++) {
-      HistoryPacking running = HistoryPacking.isDue(packed, LIMITS) ? pack() : null;
+      UnaryOperator<KeySpace> running = HistorySealing.isDue(sealed, OPTIONS) ? seal() : null;
       for (int i = 0; i < 100; i++) {
         Request request = requests.next(plain.revision());
         apply(
@@ -119,14 +109,14 @@ class HistoryPackingTest {
                 : request);
         apply(requests.range(plain.revision()).at(plain.revision() - random.nextLong(900)));
       }
-      packed = running == null ? packed : running.applyTo(packed);
+      sealed = running == null ? sealed : running.apply(sealed);
       if (round % 15 == 14) {
         plain = plain.raisedTo(plain.revision() + 50);
-        packed = packed.raisedTo(plain.revision());
+        sealed = sealed.raisedTo(plain.revision());
       }
       assertSameContent(requests.keys());
     }
-    assertThat(packed.history().packed().blocks()).hasSizeGreaterThan(2);
+    assertThat(sealed.history().sealed().blocks()).hasSizeGreaterThan(2);
   }
 
   @Test
@@ -137,7 +127,7 @@ class HistoryPackingTest {
       apply(
           new Request.Txn(
               List.of(), i % 4 < 2 ? List.of(delete, put) : List.of(put, delete), List.of()));
-      packAll();
+      sealAll();
     }
     assertSameContent(KeyRange.ALL);
     for (long revision = 2; revision < plain.revision(); revision++) {
@@ -155,45 +145,84 @@ class HistoryPackingTest {
       apply(new Request.Put(Bytes.of("k"), Bytes.EMPTY, lease, false, false, false));
     }
     plain = plain.raisedTo(1L << 60);
-    packed = packed.raisedTo(1L << 60);
+    sealed = sealed.raisedTo(1L << 60);
     apply(Request.Put.of(Bytes.of("k"), Bytes.EMPTY));
     put(300, 7);
-    packAll();
+    sealAll();
     assertSameContent(KeyRange.ALL);
   }
 
   @Test
-  void packedEventsKeepNoCheckpoints() throws Exception {
-    put(2 * KeyHistory.CHECKPOINT_EVENTS + 500, 3_000);
-    packAll();
-    assertThat(plain.history().checkpoints()).hasSize(2);
-    assertThat(packed.history().checkpoints()).isEmpty();
-    assertThat(packed.history().packed().blocks()).hasSize(3);
+  void sealedEventsKeepNoTrees() throws Exception {
+    put(2 * KeyHistory.TREE_EVENTS + 500, 3_000);
+    sealAll();
+    assertThat(plain.history().trees()).hasSize(2);
+    assertThat(sealed.history().trees()).isEmpty();
+    assertThat(sealed.history().sealed().blocks()).hasSize(3);
     assertSameContent(KeyRange.ALL);
 
-    apply(new Request.Compact(KeyHistory.CHECKPOINT_EVENTS + 100));
-    assertThat(packed.history().packed().blocks()).hasSize(2);
+    apply(new Request.Compact(KeyHistory.TREE_EVENTS + 100));
+    assertThat(sealed.history().sealed().blocks()).hasSize(2);
     assertSameContent(KeyRange.ALL);
   }
 
   @Test
-  void earlierStateIsNotAffectedByLaterPacking() throws Exception {
+  void earlierStateIsNotAffectedByLaterSealing() throws Exception {
     put(500, 300);
-    packAll();
-    KeySpace earlier = packed;
+    sealAll();
+    KeySpace earlier = sealed;
     byte[] expected = written(plain);
     put(500, 300);
-    packAll();
+    sealAll();
     assertThat(written(earlier)).isEqualTo(expected);
   }
 
   @Test
   void resultIsDroppedAfterASnapshotOrACompaction() throws Exception {
     put(500, 7);
-    HistoryPacking result = pack();
-    KeySpace loaded = KeySpaceFormat.read(new ByteArrayInputStream(written(packed)));
-    assertThat(result.applyTo(loaded)).isSameAs(loaded);
-    apply(new Request.Compact(packed.revision()));
-    assertThat(result.applyTo(packed)).isSameAs(packed);
+    UnaryOperator<KeySpace> result = seal();
+    KeySpace loaded = KeySpaceFormat.read(new ByteArrayInputStream(written(sealed)));
+    assertThat(result.apply(loaded)).isSameAs(loaded);
+    apply(new Request.Compact(sealed.revision()));
+    assertThat(result.apply(sealed)).isSameAs(sealed);
+  }
+
+  @Test
+  void compactionReadsNoBlock() throws Exception {
+    put(1_000, 30);
+    sealAll();
+    int reads = storage.reads();
+
+    apply(new Request.Compact(300));
+
+    assertThat(storage.reads()).isEqualTo(reads);
+    assertSameContent(KeyRange.ALL);
+  }
+
+  @Test
+  void watchOfOneKeyReadsOnlyItsPages() throws Exception {
+    put(1_000, 500);
+    sealAll();
+    KeyRange key = KeyRange.key(Bytes.of("k7"));
+    int before = storage.reads();
+
+    List<KeyChange> found = events(sealed, key);
+
+    assertThat(storage.reads() - before).isLessThan(10);
+    assertThat(found).hasSize(2).isEqualTo(events(plain, key));
+  }
+
+  @Test
+  void readOfSealedKeysReservesTheirObjects() throws Exception {
+    put(2_000, 1_000);
+    apply(new Request.DeleteRange(KeyRange.prefix(Bytes.of("k")), false));
+    put(500, 1);
+    sealAll();
+    Request.Range all = Request.Range.of(KeyRange.prefix(Bytes.of("k"))).at(1_001);
+    Request.Txn inTxn = new Request.Txn(List.of(), List.of(all), List.of());
+
+    assertThat(ReadMemory.of(sealed, all)).isBetween(1_000 * 104L, 1_000 * 150L);
+    assertThat(ReadMemory.of(sealed, inTxn)).isGreaterThan(1_000 * 104L);
+    assertThat(ReadMemory.of(sealed, all.at(0))).isLessThan(100);
   }
 }

@@ -1,13 +1,13 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.history;
 
 import java.util.function.IntPredicate;
 
 /// Searches sorted data that is not in a list.
-final class BinarySearch {
+public final class BinarySearch {
   private BinarySearch() {}
 
   /// The first index that matches, or `size` if none does. All later indexes must match too.
-  static int first(int size, IntPredicate matches) {
+  public static int first(int size, IntPredicate matches) {
     int low = 0;
     int high = size;
     while (low < high) {

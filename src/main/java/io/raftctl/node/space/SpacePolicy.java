@@ -1,4 +1,4 @@
-package io.raftctl.node.snapshot;
+package io.raftctl.node.space;
 
 import io.raftctl.node.values.Cleaning;
 import io.raftctl.node.values.ValueStore;
@@ -13,7 +13,7 @@ import io.raftctl.store.keyspace.KeySpace;
 /// | nearly full | after half a value file of entries | go on |
 /// | low | at once, and after each deletion that frees data | wait |
 /// | low after such a snapshot | the same | are refused |
-final class SpacePolicy {
+public final class SpacePolicy {
   /// 15 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int IDLE_TICKS = 1000;
 
@@ -38,6 +38,11 @@ final class SpacePolicy {
   /// Whether entries were applied since the last snapshot that has freed space, or there was none.
   private boolean hasChanged = true;
 
+  /// Whether the last snapshot has replaced the log.
+  private boolean hasFreedSpace;
+
+  private boolean isLogFull;
+
   /// Whether a snapshot has begun since the space became low.
   private boolean hasTried;
 
@@ -47,12 +52,14 @@ final class SpacePolicy {
   /// The size of the data at the last [#wantsSnapshot].
   private long dataBytes;
 
-  SpacePolicy(FreeSpace space, ValueStore values) {
+  public SpacePolicy(FreeSpace space, ValueStore values) {
     this.space = space;
     this.values = values;
   }
 
-  void tick(boolean isSaving) {
+  /// @param isFull see [DiskSpaceGuard#isLogFull]
+  public void tick(boolean isSaving, boolean isFull) {
+    isLogFull = isFull;
     ticksSinceJob++;
     ticksSinceEntry++;
     ticksSinceDeletion++;
@@ -64,36 +71,41 @@ final class SpacePolicy {
     }
   }
 
-  void entriesApplied() {
+  public void entriesApplied() {
     hasChanged = true;
     ticksSinceEntry = 0;
   }
 
-  void jobBegins(boolean freesSpace) {
+  public void jobBegins(boolean freesSpace) {
     ticksSinceJob = 0;
+    hasFreedSpace = freesSpace;
     hasChanged &= !freesSpace;
     hasTried |= space.isLow();
   }
 
   /// Whether the space is low although the node has freed what it can.
-  boolean isDiskFull() {
+  public boolean isDiskFull() {
     return futileTicks >= SETTLE_TICKS && space.isLow();
   }
 
   /// Whether the space has just become low.
-  boolean isUrgent() {
+  public boolean isUrgent() {
     return space.isLow() && !hasTried;
   }
 
   /// Whether peers have had time to get the entries that the log has kept for them.
-  boolean isLogOverdue() {
-    return ticksSinceJob == IDLE_TICKS;
+  public boolean isLogOverdue() {
+    return hasFreedSpace && ticksSinceJob == IDLE_TICKS;
+  }
+
+  public boolean isLogFull() {
+    return isLogFull;
   }
 
   /// Called from time to time, unless a snapshot is in progress.
   ///
   /// @param deletion see [io.raftctl.statemachine.StoreMachine#lastBulkDeletion]
-  boolean wantsSnapshot(KeySpace keys, long deletion) {
+  public boolean wantsSnapshot(KeySpace keys, long deletion) {
     if (deletion != lastDeletion) {
       lastDeletion = deletion;
       ticksSinceDeletion = 0;
@@ -103,15 +115,19 @@ final class SpacePolicy {
     dataBytes = keys.bytes();
     boolean isIdle = ticksSinceJob >= IDLE_TICKS;
     return hasChanged
-        && (space.isLow() ? hasShrunk || isIdle : isIdle && !mayBeUndone && hasManyUnusedValues());
+        && (space.isLow()
+            ? hasShrunk || isIdle
+            : isIdle && !mayBeUndone && hasManyUnusedValues(keys));
   }
 
-  private boolean hasManyUnusedValues() {
+  private boolean hasManyUnusedValues(KeySpace keys) {
     long surplusFiles = ticksSinceEntry >= IDLE_TICKS ? 1 : SURPLUS_FILES_MAX;
-    return values.files().bytes() > 2 * dataBytes + surplusFiles * values.options().fileBytes();
+    long excess = values.files().bytes() - surplusFiles * values.options().fileBytes();
+    // Blocks with long keys are larger than the history's computed size.
+    return excess > 2 * dataBytes && excess > 2 * keys.largeBytes();
   }
 
-  Cleaning cleaning() {
+  public Cleaning cleaning() {
     if (space.isLow()) {
       return Cleaning.THOROUGH;
     }

@@ -1,5 +1,7 @@
-package io.raftctl.node.snapshot;
+package io.raftctl.node.space;
 
+import io.raftctl.api.health.DiskMargin;
+import io.raftctl.node.values.ValueOptions;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.ReserveFile;
 import java.io.IOException;
@@ -10,16 +12,14 @@ import java.io.IOException;
 /// The node holds that much in a [ReserveFile]. It also keeps a margin free, in which a follower
 /// still accepts entries. So nodes with equal disks get the deletions that follow the last write. A
 /// node with little data has neither. Any thread may call.
-final class FreeSpace {
-  /// A disk is nearly full if it has no space for so many value files and two snapshots.
-  private static final int FREE_FILES_MIN = 6;
-
+public final class FreeSpace {
   /// The space for copies is one value file, but at most this part of the data.
   private static final int DATA_DIVISOR = 4;
 
   private final Disk disk;
   private final ReserveFile reserve;
   private final long valueFileBytes;
+  private final long freeBytesMin;
 
   private volatile Needs needs = Needs.NONE;
 
@@ -32,52 +32,60 @@ final class FreeSpace {
 
   private volatile boolean isReserveInUse;
 
-  private record Needs(long reserveBytes, long lowBytes, long nearlyFullBytes) {
-    static final Needs NONE = new Needs(0, 0, 0);
+  private record Needs(long reserveBytes, long lowBytes, long nearlyFullBytes, long snapshotBytes) {
+    static final Needs NONE = new Needs(0, 0, 0, 0);
   }
 
-  FreeSpace(Disk disk, long valueFileBytes) {
+  public FreeSpace(Disk disk, ValueOptions options) {
     this.disk = disk;
     this.reserve = new ReserveFile(disk);
-    this.valueFileBytes = valueFileBytes;
+    this.valueFileBytes = options.fileBytes();
+    this.freeBytesMin = options.freeBytesMin();
   }
 
-  /// @param dataBytes the size of the files that deletions can free
+  /// @param storedBytes the size of the files that deletions can free
+  /// @param dataBytes the size of the keys and their history
   /// @param snapshotBytes the size of the newest snapshot's file. The next one may be twice as
   ///   large
-  void plan(long dataBytes, long snapshotBytes) {
-    long copyBytes = Math.min(valueFileBytes, dataBytes / DATA_DIVISOR);
+  public void plan(long storedBytes, long dataBytes, long snapshotBytes) {
+    long copyBytes = Math.min(valueFileBytes, storedBytes / DATA_DIVISOR);
     long reserveBytes = copyBytes + snapshotBytes;
     needs =
-        dataBytes < valueFileBytes / 2
+        storedBytes < valueFileBytes / 2
             ? Needs.NONE
             : new Needs(
                 reserveBytes,
                 reserveBytes + 2 * copyBytes + snapshotBytes,
-                reserveBytes + FREE_FILES_MIN * valueFileBytes + 2 * snapshotBytes);
+                reserveBytes + DiskMargin.freeBytesMin(freeBytesMin, dataBytes, snapshotBytes),
+                snapshotBytes);
+  }
+
+  /// The size of a snapshot in the last plan.
+  public long snapshotBytes() {
+    return needs.snapshotBytes;
   }
 
   /// Whether the node has enough data for a reserve.
-  boolean isWatched() {
+  public boolean isWatched() {
     return needs.reserveBytes > 0;
   }
 
   /// Whether the node has to free space before its usual snapshots would.
-  boolean isNearlyFull() {
+  public boolean isNearlyFull() {
     return availableBytes < needs.nearlyFullBytes;
   }
 
   /// Whether the margin is in use, so that the data must not grow.
-  boolean isLow() {
+  public boolean isLow() {
     return availableBytes < needs.lowBytes;
   }
 
-  boolean isReserveInUse() {
+  public boolean isReserveInUse() {
     return isReserveInUse;
   }
 
   /// It may wait for the disk, as do the methods below.
-  synchronized void measure() {
+  public synchronized void measure() {
     long freeBytes = disk.freeBytes();
     availableBytes =
         freeBytes == Long.MAX_VALUE
@@ -86,20 +94,20 @@ final class FreeSpace {
   }
 
   /// The space that a cleaning may take. Unless writes have stopped, they get a part of it too.
-  long bytesForCopies(long snapshotBytes) {
+  public long bytesForCopies(long snapshotBytes) {
     long bytes = disk.freeBytes() - snapshotBytes;
     return isLow() ? bytes - snapshotBytes / 2 : Math.max(bytes / 2, bytes - 4 * valueFileBytes);
   }
 
   /// Makes the reserve available until the next [#restoreReserve].
-  synchronized void releaseReserve() {
+  public synchronized void releaseReserve() {
     isReserveInUse = true;
     resize(0);
   }
 
   /// Creates as much of the reserve as fits, and changes its size if that is far from the needed
   /// one.
-  synchronized void restoreReserve() {
+  public synchronized void restoreReserve() {
     measure();
     long wanted = Math.min(needs.reserveBytes, availableBytes);
     long held = heldBytes();
@@ -111,7 +119,7 @@ final class FreeSpace {
 
   /// Shrinks the reserve until a value file would fit beside it. A file of the log is half as
   /// large. The reserve stays if even that cannot fit.
-  synchronized void makeRoomForLog() {
+  public synchronized void makeRoomForLog() {
     measure();
     long lacking = valueFileBytes - disk.freeBytes();
     if (lacking > 0 && heldBytes() > 0 && lacking - heldBytes() <= valueFileBytes / 2) {
