@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// Schedules the jobs of the thread that saves, one at a time. The loop's thread owns it. Other
 /// threads only add [events][#events], which it handles at the end of a turn.
 ///
-/// | from `IDLE`, in this order | activity | afterwards |
+/// | cause when `IDLE`, in this order | activity | afterwards |
 /// |---|---|---|
-/// | a defrag was requested, or [SpacePolicy] wants space | `COMPLETING_FILES` | a snapshot that frees space is requested |
-/// | a snapshot was requested, or is due by the [SnapshotSchedule] | `SAVING`, by a [SnapshotJob] | another one, if it could free more |
-/// | a corrupt block has a copy | `SEALING` | a checkpoint is requested |
+/// | a defrag, or the [SpacePolicy] | `COMPLETING_FILES` | `SPACE` is requested |
+/// | a request, or the [SnapshotSchedule] | `SAVING` | `SPACE` again, if it could free more |
+/// | a corrupt block has a copy | `SEALING` | `CHECKPOINT` is requested |
 /// | the history is long, and the disk has space | `SEALING` | |
 ///
 /// No snapshot begins while a block is being sealed. Its state would lack the block, so it would
@@ -168,7 +168,7 @@ public final class SnapshotSaver {
   ///
   /// @param isLogFull see [io.raftctl.node.space.DiskSpaceGuard#isLogFull]
   public void tick(boolean isLogFull) {
-    ticks++;
+    schedule.tick(++ticks);
     policy.tick(
         activity == Activity.SAVING
             || activity == Activity.COMPLETING_FILES

@@ -15,9 +15,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A snapshot is due when the log since the last one has the configured size, and is long enough to
 /// be worth the writes: as long as the last snapshot, or four times as long as the last checkpoint.
-/// While a peer catches up, only the first rule counts, so that a transfer has time to finish.
+/// A node with few writes has the time for more checkpoints, which shorten its next start: a log as
+/// long as the last checkpoint is enough. While a peer catches up, only the first rule counts, so
+/// that a transfer has time to finish.
 final class SnapshotSchedule {
   private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 4;
+
+  /// A node is quiet if so many ticks bring less than this part of the configured size: by default,
+  /// 1 MiB in 1.5 s.
+  private static final int QUIET_TICKS = 100;
+
+  private static final int QUIET_DIVISOR = 64;
 
   /// The free space is measured so often while entries of the size of a value file are applied.
   private static final int MEASUREMENTS_PER_FILE = 16;
@@ -38,6 +46,11 @@ final class SnapshotSchedule {
 
   private long unmeasuredBytes;
 
+  /// The bytes of entries in the current period of [#QUIET_TICKS].
+  private long recentBytes;
+
+  private boolean isQuiet;
+
   /// The newest snapshot and its two sizes, so that not every turn looks them up.
   private @Nullable Snapshot measured;
 
@@ -55,6 +68,7 @@ final class SnapshotSchedule {
 
   void entriesApplied(long newBytes) {
     bytes += newBytes;
+    recentBytes += newBytes;
     unmeasuredBytes += newBytes;
     if (unmeasuredBytes >= values.options().fileBytes() / MEASUREMENTS_PER_FILE) {
       unmeasuredBytes = 0;
@@ -62,6 +76,13 @@ final class SnapshotSchedule {
       if (space.isWatched()) {
         values.execute(space::measure);
       }
+    }
+  }
+
+  void tick(long ticks) {
+    if (ticks % QUIET_TICKS == 0) {
+      isQuiet = recentBytes < storage.snapshotBytes() / QUIET_DIVISOR;
+      recentBytes = 0;
     }
   }
 
@@ -127,7 +148,7 @@ final class SnapshotSchedule {
     if (bytes < storage.snapshotBytes() || store.snapshots().isEmpty()) {
       return bytes >= storage.snapshotBytes();
     }
-    return bytes >= wholeBytes
-        || (bytes >= LOG_BYTES_PER_CHECKPOINT_BYTE * fileBytes && !isPeerCatchingUp.getAsBoolean());
+    long worthwhileBytes = (isQuiet ? 1 : LOG_BYTES_PER_CHECKPOINT_BYTE) * fileBytes;
+    return bytes >= wholeBytes || (bytes >= worthwhileBytes && !isPeerCatchingUp.getAsBoolean());
   }
 }

@@ -24,7 +24,7 @@ import java.nio.ByteBuffer;
 ///
 /// | record | meaning |
 /// |---|---|
-/// | -1 | the first record of a chunk that only the node reads. It stands for no chunk of the snapshot |
+/// | -1 | begins a chunk that only the node reads, and that stands for no chunk of the snapshot |
 /// | -2, -3 | the node skips the records between these two, which only the snapshot needs |
 /// | -4 | a part of the snapshot is missing, because a block of the history was corrupt |
 public final class CheckpointFormat {

@@ -6,16 +6,16 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Saves system calls when small values that lie close together are read, as the previous values by
-/// a watch of old revisions. A page is loaded at its second use, so scattered reads load few. Any
-/// thread may call.
+/// Saves system calls when small values that lie close together are read, as by a range of old
+/// revisions. A page is loaded at its second use, so scattered reads load few. Any thread may call.
 ///
 /// A page may be outdated, because files grow and are repaired. The checksum of a value shows that.
 final class RecentPages {
   private static final int PAGE_BYTES = 8 << 10;
 
-  /// Each reader needs one or two at a time.
-  private static final int PAGES = 127;
+  /// A range reads at some dozens of places in turn, and a watch all over the previous values of a
+  /// block.
+  private static final int PAGES = 509;
 
   @FunctionalInterface
   interface Source {

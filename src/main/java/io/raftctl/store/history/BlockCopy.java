@@ -19,7 +19,8 @@ import java.util.List;
 ///
 /// ```
 /// event   pair  1 (1 byte) and the previous pair, or 0
-/// pair    as in [FieldFormat], with an empty value  length of the value (4)  value, unless it is large
+/// pair    as in [FieldFormat], with an empty value
+///         length of the value (4)  value, unless it is large
 /// ```
 public final class BlockCopy {
   /// The events that a node asks for.

@@ -7,18 +7,18 @@ import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the events of some chunks as a [HistoryBlock]. It reads no value that is outside the
-/// heap.
+/// heap. A **row** is the index of an event in the block.
 public final class BlockEncoder {
   /// A page with so many bytes gets no more events.
   private static final int PAGE_BYTES = 32 << 10;
 
   private static final int CACHE_LINE_BYTES = 64;
 
+  private final List<KeyChange> events;
   private final long start;
   private final BlockOptions.Layout layout;
   private final PartWriter parts;
@@ -26,17 +26,20 @@ public final class BlockEncoder {
   private final List<EventPages.Page> pages = new ArrayList<>();
   private final LargeValues.Builder written = new LargeValues.Builder();
   private final LargeValues.Builder replaced = new LargeValues.Builder();
+  private final LargeValues.Builder unshared = new LargeValues.Builder();
   private final LongStream.Builder largeOffsets = LongStream.builder();
 
-  /// One element for each revision.
-  private final long[] bytes;
+  /// For each row, the place of the previous value if that is in a part.
+  private final @Nullable Extent[] previousValues;
 
+  // One element for each revision.
+  private final long[] bytes;
   private final long[] heapBytes;
 
-  // The current page.
+  // The current page, and the current entry of the index.
   private final PageBuffer writes = new PageBuffer();
   private final PageBuffer numbers = new PageBuffer();
-  private final PageBuffer previous = new PageBuffer();
+  private final PageBuffer entry = new PageBuffer();
 
   /// The revision of the last encoded event.
   private long revision;
@@ -45,13 +48,15 @@ public final class BlockEncoder {
   @SuppressWarnings("UnusedVariable")
   private long prefetched;
 
-  private BlockEncoder(long start, long end, int events, BlockStorage storage) {
-    this.start = start;
+  private BlockEncoder(List<KeyChange> events, BlockStorage storage) {
+    this.events = events;
+    start = events.getFirst().revision() - 1;
     revision = start;
     layout = storage.options().layout();
     parts = new PartWriter(storage);
     index = new IndexEncoder(start, events);
-    bytes = new long[Math.toIntExact(end - start)];
+    previousValues = new Extent[events.size()];
+    bytes = new long[Math.toIntExact(events.getLast().revision() - start)];
     heapBytes = new long[bytes.length];
   }
 
@@ -59,53 +64,54 @@ public final class BlockEncoder {
   /// @throws IOException if the disk is full
   public static HistoryBlock encode(List<? extends List<KeyChange>> chunks, BlockStorage storage)
       throws IOException {
-    BlockEncoder encoder =
-        new BlockEncoder(
-            chunks.getFirst().getFirst().revision() - 1,
-            chunks.getLast().getLast().revision(),
-            chunks.stream().mapToInt(List::size).sum(),
-            storage);
+    List<KeyChange> events = new ArrayList<>();
+    chunks.forEach(events::addAll);
+    BlockEncoder encoder = new BlockEncoder(events, storage);
+    for (int from = 0; from < events.size(); from += encoder.layout.pageEvents()) {
+      encoder.addPreviousValues(from);
+    }
+    int row = 0;
     for (List<KeyChange> chunk : chunks) {
-      for (int done = 0; done < chunk.size(); ) {
-        done = encoder.addPage(chunk, done);
+      for (int end = row + chunk.size(); row < end; ) {
+        row = encoder.addPage(row, Math.min(end, row + encoder.layout.pageEvents()));
       }
     }
-    return encoder.finish(chunks);
+    return encoder.finish();
   }
 
-  /// @return the index after the page's last event
-  private int addPage(List<KeyChange> chunk, int from) throws IOException {
-    prefetch(chunk.subList(from, Math.min(chunk.size(), from + layout.pageEvents())));
-    int firstLarge = written.size();
-    int end = from;
-    while (end < chunk.size() && end - from < layout.pageEvents() && writes.length() < PAGE_BYTES) {
-      add(chunk.get(end++));
+  /// Writes the small previous values of one page of the index. So those of a range lie close
+  /// together.
+  private void addPreviousValues(int position) throws IOException {
+    @Nullable KeyValue[] pairs =
+        new KeyValue[Math.min(layout.pageEvents(), events.size() - position)];
+    for (int at = 0; at < pairs.length; at++) {
+      pairs[at] = events.get(index.rowAt(position + at)).previous();
     }
-    pages.add(
-        new EventPages.Page(
-            chunk.get(from).revision(),
-            revision,
-            end - from,
-            firstLarge,
-            parts.add(writes),
-            parts.add(numbers)));
-    return end;
+    prefetch(pairs);
+    for (int at = 0; at < pairs.length; at++) {
+      if (pairs[at] instanceof KeyValue pair && isInPart(pair)) {
+        previousValues[index.rowAt(position + at)] =
+            parts.add(pair.value().shared(), pair.valueLength());
+      }
+    }
   }
 
-  /// Fetches events into the processor's cache, one level of objects at a time. So the processor
+  private boolean isInPart(KeyValue pair) {
+    return !pair.isLarge() && pair.valueLength() > layout.shortBytesMax();
+  }
+
+  /// Fetches values into the processor's cache, one level of objects at a time. So the processor
   /// waits for many cache misses at once.
-  private void prefetch(List<KeyChange> events) {
-    List<KeyValue> pairs = new ArrayList<>(2 * events.size());
-    for (KeyChange event : events) {
-      pairs.add(event.pair());
-      pairs.add(Objects.requireNonNullElse(event.previous(), event.pair()));
-    }
+  private void prefetch(@Nullable KeyValue[] pairs) {
     long read = 0;
     for (KeyValue pair : pairs) {
-      read += pair.key().length() + (pair.isLarge() ? 1 : 0);
+      read += pair == null ? 0 : pair.length();
     }
     for (KeyValue pair : pairs) {
-      byte[] value = (pair.isLarge() ? Bytes.EMPTY : pair.value()).shared();
+      read += pair == null || pair.isLarge() ? 0 : 1;
+    }
+    for (KeyValue pair : pairs) {
+      byte[] value = (pair == null || pair.isLarge() ? Bytes.EMPTY : pair.value()).shared();
       for (int at = value.length - 1; at >= 0; at -= CACHE_LINE_BYTES) {
         read += value[at];
       }
@@ -113,98 +119,109 @@ public final class BlockEncoder {
     prefetched = read;
   }
 
-  private void add(KeyChange event) throws IOException {
+  /// @return the row after the page's last event
+  private int addPage(int first, int endMax) throws IOException {
+    @Nullable KeyValue[] pairs = new KeyValue[endMax - first];
+    for (int row = first; row < endMax; row++) {
+      pairs[row - first] = events.get(row).pair();
+    }
+    prefetch(pairs);
+    parts.begin();
+    int firstLarge = written.size();
+    int end = first;
+    while (end < endMax && writes.length() < PAGE_BYTES) {
+      add(end++);
+    }
+    pages.add(
+        new EventPages.Page(
+            events.get(first).revision(),
+            revision,
+            end - first,
+            firstLarge,
+            parts.add(writes),
+            parts.add(numbers)));
+    return end;
+  }
+
+  private void add(int row) {
+    KeyChange event = events.get(row);
     KeyValue pair = event.pair();
+    KeyValue old = event.previous();
     writes.putByte(EventFormat.flags(pair, revision));
     revision = pair.modRevision();
     writes.putInt(pair.key().length());
     writes.put(pair.key().shared());
+    entry.clear();
+    entry.putNumber(old == null ? 0 : revision - old.modRevision());
+    if (old != null) {
+      encode(old, previousValues[row], replaced);
+    }
+    numbers.putWithLength(entry);
+    entry.putNumber(row);
     if (!pair.isDeletion()) {
-      addValue(pair);
+      addNewPair(pair, index.isOverwritten(row));
     }
     if (pair.lease() != 0) {
       writes.putLong(pair.lease());
     }
-    encodePrevious(event.previous());
-    numbers.putWithLength(previous);
-    index.add(event, previous);
+    index.add(row, old, entry);
     bytes[(int) (revision - start - 1)] += EventSize.bytes(event);
     heapBytes[(int) (revision - start - 1)] += EventSize.heapBytes(event);
   }
 
-  private void addValue(KeyValue pair) {
+  private void addNewPair(KeyValue pair, boolean isOverwritten) {
+    writes.putInt(pair.valueLength());
+    Extent place =
+        isInPart(pair)
+            ? parts.placeOf(pair.value().shared(), pair.valueLength(), writes.length())
+            : null;
+    encode(pair, place, written);
     numbers.putNumber(revision - pair.createRevision());
     numbers.putNumber(pair.version());
-    writes.putInt(pair.valueLength());
     LargeValue large = pair.largeValue();
+    numbers.putNumber(large == null ? 0 : written.size());
     if (large == null) {
-      numbers.putNumber(0);
       writes.put(pair.value().shared());
+      return;
+    }
+    largeOffsets.add(writes.length());
+    if (isOverwritten || large.length() <= layout.smallBytesMax()) {
+      var _ = unshared.add(large, revision);
+    }
+  }
+
+  /// Adds a `pair` of [BlockValues] to the entry.
+  ///
+  /// @param place that of its value, if that is in a part
+  /// @param list takes its value if that is large
+  private void encode(KeyValue pair, @Nullable Extent place, LargeValues.Builder list) {
+    entry.putNumber(pair.modRevision() - pair.createRevision());
+    entry.putNumber(pair.version());
+    entry.putNumber(pair.lease());
+    long length = (long) BlockValues.KINDS * pair.valueLength();
+    if (place != null) {
+      entry.putNumber(length + BlockValues.IN_PART);
+      entry.putNumber(place.part());
+      entry.putNumber(place.offset());
+      entry.putInt(place.checksum());
+    } else if (pair.largeValue() instanceof LargeValue large) {
+      entry.putNumber(length + BlockValues.LARGE);
+      entry.putNumber(list.add(large, revision));
     } else {
-      numbers.putNumber(1L + written.add(large, revision));
-      largeOffsets.add(writes.length());
+      entry.putNumber(length + BlockValues.IN_PAGE);
+      entry.put(pair.value().shared());
     }
   }
 
-  private void encodePrevious(@Nullable KeyValue old) throws IOException {
-    previous.clear();
-    previous.putNumber(old == null ? 0 : revision - old.modRevision());
-    if (old != null) {
-      previous.putNumber(old.modRevision() - old.createRevision());
-      previous.putNumber(old.version());
-      previous.putNumber(old.lease());
-      encodePreviousValue(old);
-    }
-  }
-
-  private void encodePreviousValue(KeyValue old) throws IOException {
-    long length = (long) BlockValues.KINDS * old.valueLength();
-    LargeValue large = old.largeValue();
-    if (large != null) {
-      previous.putNumber(length + BlockValues.LARGE);
-      previous.putNumber(replaced.add(large, revision));
-    } else if (old.valueLength() <= layout.shortBytesMax()) {
-      previous.putNumber(length + BlockValues.IN_PAGE);
-      previous.put(old.value().shared());
-    } else {
-      Extent extent = parts.add(old.value().shared(), old.valueLength());
-      previous.putNumber(length + BlockValues.IN_PART);
-      previous.putNumber(extent.part());
-      previous.putNumber(extent.offset());
-      previous.putInt(extent.checksum());
-    }
-  }
-
-  private HistoryBlock finish(List<? extends List<KeyChange>> chunks) throws IOException {
+  private HistoryBlock finish() throws IOException {
     List<BlockIndex.Page> sorted = index.finish(parts, layout.pageEvents());
     BlockValues values =
-        new BlockValues(
-            parts.finish(),
-            written.build(),
-            replaced.build(),
-            unshared(written.size() == 0 ? List.of() : chunks));
+        new BlockValues(parts.finish(), written.build(), replaced.build(), unshared.build());
     return new HistoryBlock(
         new EventPages(List.copyOf(pages), new PackedLongs(largeOffsets.build().toArray()), values),
-        new BlockIndex(start, sorted, values),
+        new BlockIndex(start, sorted, index.filter(), values),
         new PackedLongs(bytes),
         new PackedLongs(heapBytes),
         start);
-  }
-
-  /// See [BlockValues#unshared].
-  private LargeValues unshared(List<? extends List<KeyChange>> chunks) {
-    LargeValues.Builder found = new LargeValues.Builder();
-    int row = 0;
-    for (List<KeyChange> chunk : chunks) {
-      for (KeyChange event : chunk) {
-        LargeValue large = event.pair().largeValue();
-        if (large != null
-            && (index.isOverwritten(row) || large.length() <= layout.smallBytesMax())) {
-          var _ = found.add(large, event.revision());
-        }
-        row++;
-      }
-    }
-    return found.build();
   }
 }

@@ -2,19 +2,20 @@ package io.raftctl.store.history;
 
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.FieldFormat;
+import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// The events of a block in the order of their keys, and then of their revisions. If a transaction
-/// changes a key twice, only the last change is listed. [IndexEntries] has the format of a page.
+/// The events of a block in the order of their keys, and then of their revisions. [IndexEntries]
+/// has the format of a page.
 ///
 /// @param start the revision before the first event
-record BlockIndex(long start, List<Page> pages, BlockValues values) {
+record BlockIndex(long start, List<Page> pages, KeyFilter keys, BlockValues values) {
   /// @param firstRevision that of the first entry
   /// @param oldestRevision no previous pair is older than this
   /// @param creations the entries that have added a key
@@ -48,6 +49,9 @@ record BlockIndex(long start, List<Page> pages, BlockValues values) {
 
   /// The pages that may have events of a range after a revision.
   List<Page> pagesOf(KeyRange range, long revision) {
+    if (range.isSingleKey() && !keys.mayHave(range.start())) {
+      return List.of();
+    }
     int after =
         BinarySearch.first(
             pages.size(),
@@ -95,24 +99,26 @@ record BlockIndex(long start, List<Page> pages, BlockValues values) {
     return growth;
   }
 
-  /// The revisions at which some pages have events of a range.
-  NavigableSet<Long> revisionsOf(KeyRange range, List<Page> found) {
-    NavigableSet<Long> revisions = new TreeSet<>();
+  /// The events of a range after a revision that some pages have, by their index in the block.
+  SortedMap<Integer, KeyChange> eventsOf(KeyRange range, long revision, List<Page> found) {
+    SortedMap<Integer, KeyChange> events = new TreeMap<>();
     for (Page page : found) {
       for (IndexEntries entries = entries(page); entries.next(); ) {
-        if (range.contains(entries.key())) {
-          revisions.add(entries.revision());
+        Bytes key = entries.key();
+        if (entries.revision() > revision && range.contains(key)) {
+          entries.addEvent(key, events);
         }
       }
     }
-    return revisions;
+    return events;
   }
 
   void write(DataOutputStream out) throws IOException {
     FieldFormat.write(pages, out, Page::write);
+    keys.write(out);
   }
 
   static BlockIndex read(DataInputStream in, long start, BlockValues values) throws IOException {
-    return new BlockIndex(start, FieldFormat.list(in, Page::read), values);
+    return new BlockIndex(start, FieldFormat.list(in, Page::read), KeyFilter.read(in), values);
   }
 }

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Everything of a block that is in value files.
 ///
-/// Both kinds of pages have the pair that an event has replaced, as numbers of [FieldFormat]:
+/// Pages have pairs without their keys, as numbers of [FieldFormat]:
 ///
 /// ```
-/// previous  age: the event's revision minus that of the pair. 0 if there is none, and nothing follows
-///           the pair's revision minus that of the key's creation  version  lease  value
+/// previous  the event's revision minus that of the pair, and the pair; or only 0
+/// pair      its revision minus that of the key's creation  version  lease  value
 /// value     4 × length + 0, and the bytes
 ///           4 × length + 1, and their part, offset and CRC32C (4 bytes)
-///           4 × length + 2, and the index in `replaced`
+///           4 × length + 2, and the index in `replaced`, or for a new pair in `written`
 /// ```
 ///
-/// @param parts the pages and the small previous values
+/// @param parts the small previous values in the order of their keys, and the pages
 /// @param written the large values of the new pairs. A later event or the newest keys have them too
 /// @param replaced the large values of the previous pairs
 /// @param unshared those of `written` that nothing else may have: the same revision has overwritten
@@ -49,9 +49,15 @@ record BlockValues(
   /// @param revision that of the event
   @Nullable KeyValue previous(PageReader in, Bytes key, long revision) {
     long changed = revision - in.nextNumber();
-    if (changed == revision) {
-      return null;
-    }
+    return changed == revision ? null : pair(in, key, changed, replaced);
+  }
+
+  /// Reads the `pair` that an event has written.
+  KeyValue newPair(PageReader in, Bytes key, long revision) {
+    return pair(in, key, revision, written);
+  }
+
+  private KeyValue pair(PageReader in, Bytes key, long changed, LargeValues large) {
     long created = changed - in.nextNumber();
     long version = in.nextNumber();
     long lease = in.nextNumber();
@@ -62,7 +68,7 @@ record BlockValues(
     }
     LargeValue stored =
         value % KINDS == LARGE
-            ? replaced.get(in.nextCount())
+            ? large.get(in.nextCount())
             : at(new Extent(in.nextCount(), in.nextCount(), length, in.nextInt()));
     return KeyValue.of(key, Bytes.EMPTY, created, changed, version, lease).withValue(stored);
   }

@@ -11,7 +11,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 
 /// The events of a block, in the order of their revisions. A page ends at the end of each chunk.
 ///
@@ -19,9 +18,9 @@ import java.util.function.Predicate;
 /// large values. `numbers` has the rest of each event:
 ///
 /// ```
+/// the length of `previous`  previous ([BlockValues])
 /// unless it is a deletion: its revision minus that of the key's creation  version
 ///                          1 + the index in [BlockValues#written], or 0 if the value is small
-/// the length of `previous`  previous ([BlockValues])
 /// ```
 ///
 /// @param largeOffsets the place in its page's `writes` at which each large value belongs
@@ -64,23 +63,28 @@ record EventPages(List<Page> pages, PackedLongs largeOffsets, BlockValues values
 
   /// The events of the wanted keys after one revision up to another one, and always the last event
   /// of the last page.
-  ///
-  /// @param mayHaveWanted false for pages that need not be read
-  List<KeyChange> read(long after, long last, KeyRange wanted, Predicate<Page> mayHaveWanted) {
+  List<KeyChange> read(long after, long last, KeyRange wanted) {
     List<KeyChange> found = new ArrayList<>();
     int end = endOfPagesUpTo(last);
     for (int at = firstPageAfter(after); at < end; at++) {
-      if (at == end - 1 || mayHaveWanted.test(pages.get(at))) {
-        Decoder page = new Decoder(pages.get(at));
-        while (page.next() && page.revision <= last) {
-          if (page.revision > after
-              && (wanted.contains(page.key) || (at == end - 1 && !page.writes.hasMore()))) {
-            found.add(page.event());
-          }
+      Decoder page = new Decoder(pages.get(at));
+      while (page.next() && page.revision <= last) {
+        if (page.revision > after
+            && (wanted.contains(page.key) || (at == end - 1 && !page.writes.hasMore()))) {
+          found.add(page.event());
         }
       }
     }
     return found;
+  }
+
+  /// The last event of the block.
+  KeyChange last() {
+    Decoder page = new Decoder(pages.getLast());
+    while (page.next()) {
+      // It stays at the last event.
+    }
+    return page.event();
   }
 
   /// Reads the events of a page, and makes objects only for those that are asked for.
@@ -114,6 +118,7 @@ record EventPages(List<Page> pages, PackedLongs largeOffsets, BlockValues values
       flags = writes.nextByte();
       revision += isFirst || (flags & EventFormat.FIRST) == 0 ? 0 : 1;
       key = writes.nextBytes(writes.nextInt());
+      previousAt = numbers.skip(numbers.nextCount());
       if ((flags & EventFormat.DELETION) == 0) {
         created = revision - numbers.nextNumber();
         version = numbers.nextNumber();
@@ -122,13 +127,15 @@ record EventPages(List<Page> pages, PackedLongs largeOffsets, BlockValues values
         valueAt = writes.skip(large < 0 ? valueLength : 0);
       }
       lease = (flags & EventFormat.LEASED) == 0 ? 0 : writes.nextLong();
-      previousAt = numbers.skip(numbers.nextCount());
       return true;
     }
 
     KeyChange event() {
+      int next = numbers.position();
       numbers.moveTo(previousAt);
-      return new KeyChange(pair(), values.previous(numbers, key, revision));
+      KeyValue previous = values.previous(numbers, key, revision);
+      numbers.moveTo(next);
+      return new KeyChange(pair(), previous);
     }
 
     private KeyValue pair() {

@@ -9,9 +9,9 @@ import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// The events of successive revisions, usually 8,192 of them. They are in value files, and this
 /// object describes their pages. It is immutable.
 public final class HistoryBlock {
-  /// A watch looks its keys up in the index if they are in so many pages at most.
-  private static final int NARROW_PAGES_MAX = 4;
+  /// A watch reads its events from the index if they are in so many pages at most.
+  private static final int NARROW_PAGES_MAX = 16;
 
   private final EventPages events;
   private final BlockIndex index;
@@ -93,17 +93,13 @@ public final class HistoryBlock {
   public List<KeyChange> events(long after, long chunkEnd, KeyRange wanted) {
     List<BlockIndex.Page> pages = wanted.equals(KeyRange.ALL) ? null : index.pagesOf(wanted, after);
     if (pages == null || pages.size() > NARROW_PAGES_MAX) {
-      return events.read(after, chunkEnd, wanted, _ -> true);
+      return events.read(after, chunkEnd, wanted);
     }
-    NavigableSet<Long> revisions = index.revisionsOf(wanted, pages);
-    return events.read(
-        after,
-        end,
-        wanted,
-        page -> {
-          Long next = revisions.ceiling(page.firstRevision());
-          return next != null && next <= page.lastRevision();
-        });
+    List<KeyChange> found = new ArrayList<>(index.eventsOf(wanted, after, pages).values());
+    if (found.isEmpty() || found.getLast().revision() < end) {
+      found.add(events.last());
+    }
+    return found;
   }
 
   /// Writes the events of a chunk as references, unless a compaction has ended within a page.
@@ -186,7 +182,7 @@ public final class HistoryBlock {
 
   private Stream<KeyValue> pairsOf(long revision) {
     try {
-      return events.read(revision - 1, revision, KeyRange.ALL, _ -> true).stream()
+      return events.read(revision - 1, revision, KeyRange.ALL).stream()
           .flatMap(
               event -> Stream.concat(Stream.of(event.pair()), Stream.ofNullable(event.previous())));
     } catch (UnreadableValueException e) {

@@ -2,23 +2,30 @@ package io.raftctl.store.history;
 
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Makes the pages of a [BlockIndex]. It sorts copies of the keys, which lie close together in the
-/// processor's cache.
+/// Makes the pages of a [BlockIndex]. A **row** is the index of an event in its block.
 final class IndexEncoder {
   private final long start;
-  private final PageBuffer entries = new PageBuffer();
-  private int rows;
+  private final KeyFilter filter;
 
-  // One element for each event, in the order of the revisions.
-  private final int[] ends;
-  private final int[] keyStarts;
-  private final int[] keyEnds;
+  /// Copies of the keys, which lie close together in the processor's cache while they are sorted.
+  private final PageBuffer keys = new PageBuffer();
+
+  private final PageBuffer entries = new PageBuffer();
+
+  /// The rows in the order of their keys.
+  private final int[] sorted;
+
+  // One element for each row. The offsets have one more, for the end of the last row.
+  private final int[] keyOffsets;
+  private final int[] entryOffsets;
   private final long[] revisions;
 
   /// The largest number if there is no previous pair.
@@ -29,40 +36,75 @@ final class IndexEncoder {
   /// The events whose key the same revision has changed again.
   private final BitSet overwritten = new BitSet();
 
-  IndexEncoder(long start, int events) {
+  /// Sorts the events.
+  IndexEncoder(long start, List<KeyChange> events) {
     this.start = start;
-    ends = new int[events];
-    keyStarts = new int[events];
-    keyEnds = new int[events];
-    revisions = new long[events];
-    previousRevisions = new long[events];
+    int rows = events.size();
+    filter = new KeyFilter(rows);
+    keyOffsets = new int[rows + 1];
+    entryOffsets = new int[rows + 1];
+    revisions = new long[rows];
+    previousRevisions = new long[rows];
+    for (int row = 0; row < rows; row++) {
+      addKey(row, events.get(row).pair());
+    }
+    sorted = KeyOrder.of(rows, this::compare);
+    for (int at = 1; at < rows; at++) {
+      int row = sorted[at - 1];
+      overwritten.set(
+          row, revisions[sorted[at]] == revisions[row] && compare(sorted[at], row) == 0);
+    }
   }
 
-  /// @param previous the encoded previous pair
-  void add(KeyChange event, PageBuffer previous) {
-    byte[] key = event.pair().key().shared();
-    boolean isDeletion = event.pair().isDeletion();
-    entries.putNumber(key.length);
-    keyStarts[rows] = entries.length();
-    entries.put(key);
-    keyEnds[rows] = entries.length();
-    entries.putNumber(2 * (event.revision() - start) + (isDeletion ? 1 : 0));
-    entries.putWithLength(previous);
-    ends[rows] = entries.length();
-    revisions[rows] = event.revision();
-    previousRevisions[rows] =
-        event.previous() == null ? Long.MAX_VALUE : event.previous().modRevision();
-    deletions.set(rows++, isDeletion);
+  private void addKey(int row, KeyValue pair) {
+    keys.put(pair.key().shared());
+    keyOffsets[row + 1] = keys.length();
+    filter.add(pair.key());
+    revisions[row] = pair.modRevision();
+    deletions.set(row, pair.isDeletion());
   }
 
   private int compare(int left, int right) {
-    byte[] bytes = entries.array();
+    byte[] bytes = keys.array();
     return Arrays.compareUnsigned(
-        bytes, keyStarts[left], keyEnds[left], bytes, keyStarts[right], keyEnds[right]);
+        bytes,
+        keyOffsets[left],
+        keyOffsets[left + 1],
+        bytes,
+        keyOffsets[right],
+        keyOffsets[right + 1]);
+  }
+
+  /// The row at a position in the order of the keys.
+  int rowAt(int position) {
+    return sorted[position];
+  }
+
+  boolean isOverwritten(int row) {
+    return overwritten.get(row);
+  }
+
+  KeyFilter filter() {
+    return filter;
+  }
+
+  /// Adds the entry of the next row.
+  ///
+  /// @param rest the fields after `length of the rest` ([IndexEntries])
+  void add(int row, @Nullable KeyValue previous, PageBuffer rest) {
+    int keyLength = keyOffsets[row + 1] - keyOffsets[row];
+    int flags =
+        (deletions.get(row) ? IndexEntries.DELETION : 0)
+            | (overwritten.get(row) ? IndexEntries.OVERWRITTEN : 0);
+    entries.putNumber(keyLength);
+    entries.put(keys.array(), keyOffsets[row], keyLength);
+    entries.putNumber(IndexEntries.FLAGS * (revisions[row] - start) + flags);
+    entries.putWithLength(rest);
+    entryOffsets[row + 1] = entries.length();
+    previousRevisions[row] = previous == null ? Long.MAX_VALUE : previous.modRevision();
   }
 
   List<BlockIndex.Page> finish(PartWriter parts, int pageEvents) throws IOException {
-    int[] sorted = withoutOverwritten(KeyOrder.of(rows, this::compare));
     List<BlockIndex.Page> pages = new ArrayList<>();
     PageBuffer buffer = new PageBuffer();
     for (int from = 0; from < sorted.length; from += pageEvents) {
@@ -75,42 +117,22 @@ final class IndexEncoder {
     return List.copyOf(pages);
   }
 
-  /// Valid after [#finish].
-  boolean isOverwritten(int row) {
-    return overwritten.get(row);
-  }
-
-  private int[] withoutOverwritten(int[] sorted) {
-    int count = 0;
-    for (int at = 0; at < sorted.length; at++) {
-      int row = sorted[at];
-      if (at + 1 < sorted.length
-          && revisions[sorted[at + 1]] == revisions[row]
-          && compare(sorted[at + 1], row) == 0) {
-        overwritten.set(row);
-      } else {
-        sorted[count++] = row;
-      }
-    }
-    return Arrays.copyOf(sorted, count);
-  }
-
-  private BlockIndex.Page page(int[] chosen, PageBuffer buffer, PartWriter parts)
-      throws IOException {
+  private BlockIndex.Page page(int[] rows, PageBuffer buffer, PartWriter parts) throws IOException {
     long oldest = Long.MAX_VALUE;
     int created = 0;
     int deleted = 0;
-    for (int row : chosen) {
-      int from = row == 0 ? 0 : ends[row - 1];
-      buffer.put(entries.array(), from, ends[row] - from);
+    for (int row : rows) {
+      buffer.put(entries.array(), entryOffsets[row], entryOffsets[row + 1] - entryOffsets[row]);
       oldest = Math.min(oldest, previousRevisions[row]);
       boolean existed = previousRevisions[row] != Long.MAX_VALUE;
-      created += !existed && !deletions.get(row) ? 1 : 0;
-      deleted += existed && deletions.get(row) ? 1 : 0;
+      if (!overwritten.get(row)) {
+        created += !existed && !deletions.get(row) ? 1 : 0;
+        deleted += existed && deletions.get(row) ? 1 : 0;
+      }
     }
-    int first = chosen[0];
+    int first = rows[0];
     Bytes firstKey =
-        Bytes.wrap(Arrays.copyOfRange(entries.array(), keyStarts[first], keyEnds[first]));
+        Bytes.wrap(Arrays.copyOfRange(keys.array(), keyOffsets[first], keyOffsets[first + 1]));
     return new BlockIndex.Page(
         firstKey, revisions[first], oldest, created, deleted, parts.add(buffer));
   }

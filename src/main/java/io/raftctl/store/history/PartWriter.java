@@ -26,13 +26,23 @@ final class PartWriter {
     return extent;
   }
 
-  Extent add(byte[] bytes, int length) throws IOException {
+  /// Begins the next extent, so that [#placeOf] knows its place.
+  void begin() throws IOException {
     if (part.length() >= partBytes) {
       write();
     }
+  }
+
+  /// The place that some bytes will have if they are at this offset of the next extent.
+  Extent placeOf(byte[] bytes, int length, int offset) {
     crc.reset();
     crc.update(bytes, 0, length);
-    Extent extent = new Extent(parts.size(), part.length(), length, (int) crc.getValue());
+    return new Extent(parts.size(), part.length() + offset, length, (int) crc.getValue());
+  }
+
+  Extent add(byte[] bytes, int length) throws IOException {
+    begin();
+    Extent extent = placeOf(bytes, length, 0);
     part.put(bytes, 0, length);
     return extent;
   }

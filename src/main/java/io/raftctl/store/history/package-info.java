@@ -4,7 +4,7 @@
 /// events -> BlockEncoder -> parts in a BlockStorage, and a HistoryBlock that describes them
 ///
 /// HistoryBlock: EventPages   in the order of the revisions: watches, snapshots, backups
-///               BlockIndex   in the order of the keys: reads at old revisions (SealedRange)
+///               BlockIndex   in the order of the keys: old reads (SealedRange), narrow watches
 ///               BlockValues  the parts, and the large values to which pages refer
 /// ```
 ///
@@ -20,7 +20,7 @@
 /// - **The new pairs have the format of a snapshot.** A checkpoint refers to them as it does to a
 ///   large value, and peers get the same bytes from a node that has sealed them as from one that
 ///   has not.
-/// - **The heap and the checkpoints list the pages, and have no event.** That takes about 5 bytes
+/// - **The heap and the checkpoints list the pages, and have no event.** That takes about 6 bytes
 ///   of the heap for each event, and needs no cache. Cost: a read at an old revision reads a page
 ///   of the index in each later block that may have its keys.
 /// - **Large values stay in their own files.** They are written once, and a cleaning can move them.

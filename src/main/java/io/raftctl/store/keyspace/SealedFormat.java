@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 /// begins with a description that only the node itself reads:
 ///
 /// ```
-/// description  5 (1 byte)  first revision (8)  end of the sealed history (8)  list of blocks  list of chunks
+/// description  5 (1 byte)  first revision (8)  end of the sealed history (8)
+///              list of blocks  list of chunks
 ///              list of the keys at that end that were written after the first revision
 ///              the number of its other keys (8)
 /// chunk        start  end  bytes  heapBytes, all as numbers

@@ -70,6 +70,8 @@ class SimulationTest {
     least.put(Mark.CHECKPOINT_WRITTEN, SEEDS);
     least.put(Mark.VALUE_FILE_REMOVED, SEEDS);
     least.put(Mark.DEFRAGMENTED, SEEDS);
+    least.put(Mark.BLOCK_SEALED, SEEDS);
+    least.put(Mark.BLOCK_DROPPED, SEEDS / 2);
     least.put(Mark.VALUE_REPAIRED, SEEDS / 50);
     least.put(Mark.STATE_DISCARDED, SEEDS / 10);
     least.put(Mark.FIGURE_8, SEEDS / 20);
@@ -125,9 +127,7 @@ class SimulationTest {
             .filter(it -> it.count(Mark.FULL_DISK_FREED) > 0)
             .findFirst()
             .orElseThrow();
-    assertThat(
-            List.of(
-                Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED, Mark.BLOCK_SEALED, Mark.BLOCK_DROPPED))
+    assertThat(List.of(Mark.VALUE_REPAIRED, Mark.STATE_ABANDONED))
         .allMatch(mark -> reached.count(mark) > 0);
   }
 

@@ -115,6 +115,26 @@ class SealedHistoryTest {
   }
 
   @Test
+  void quietNodeTakesItsNextCheckpointSooner() {
+    IntStream.range(0, 50).forEach(number -> node.put("large" + number, number));
+    node.compact();
+    node.snapshot();
+    long saved = node.index();
+    node.disk.crash();
+    node = new ValueNode(node.disk, ValueNode.OPTIONS, 1_000);
+    put(1);
+
+    node.applied(checkpoint().length + 1L);
+    node.pass();
+    node.pass();
+    assertThat(node.newest().last().index()).isEqualTo(saved);
+
+    node.pass();
+    node.pass();
+    assertThat(node.newest().last().index()).isEqualTo(node.index());
+  }
+
+  @Test
   void startReadsNoBlock() {
     put(PUTS);
     node.pass();

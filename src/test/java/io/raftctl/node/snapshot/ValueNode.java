@@ -77,6 +77,11 @@ final class ValueNode {
 
   /// Starts from the disk.
   ValueNode(SimulatedDisk disk, ValueOptions options) {
+    this(disk, options, Long.MAX_VALUE);
+  }
+
+  /// @param snapshotBytes as in [NodeStorage]
+  ValueNode(SimulatedDisk disk, ValueOptions options, long snapshotBytes) {
     this.disk = disk;
     log = DataDirectory.open(disk, "test", SELF, 7, new LogOptions(2048, Runnable::run));
     store = SnapshotStore.open(disk, "test");
@@ -87,7 +92,7 @@ final class ValueNode {
             new ValueStore.Environment(
                 background::add, background::add, () -> isWoken = true, () -> {}, lines::add));
     SessionMachine machine = new SessionMachine(keys, new SessionTable(SessionLimits.DEFAULT));
-    NodeStorage storage = new NodeStorage(log, store, Long.MAX_VALUE);
+    NodeStorage storage = new NodeStorage(log, store, snapshotBytes);
     applier = new InlineApplier(machine, new PendingRequests(), storage.recover(machine, values));
     var threads =
         new Snapshots.Environment(
