@@ -10,6 +10,7 @@ import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeRequest;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Input;
@@ -434,7 +435,8 @@ public final class NodeServer implements AutoCloseable {
   /// an election. The leader stops even if no node takes over in time, or if its disk fails
   /// meanwhile. A node that has halted answers no more requests until it is closed.
   private void handOver() {
-    if (!node.status().leads() || !hasPeers()) {
+    NodeStatus before = node.status();
+    if (!before.leads() || !hasPeers()) {
       return;
     }
     Duration limit = HAND_OVER_MAX.plus(settings.messageDelay().multipliedBy(4));
@@ -445,7 +447,8 @@ public final class NodeServer implements AutoCloseable {
       log.accept("handed over to " + done.reply().text());
       // The new leader sends entries on a new connection, which this node refuses once it drains.
       // Without these entries, the reads in progress could not be answered.
-      await(CompletableFuture.anyOf(node.when(now -> now.lastTerm() == now.term()), halted), limit);
+      CompletableFuture<?> followed = node.when(now -> now.lastTerm() > before.term());
+      await(CompletableFuture.anyOf(followed, halted), limit);
     }
   }
 
