@@ -11,6 +11,7 @@ import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig.Features;
+import io.raftctl.raft.members.Configuration;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,6 +45,7 @@ final class FinalAgreement {
 
   private final World world;
 
+  private final List<SimulatedNode> stopped = new ArrayList<>();
   private boolean probePending;
   private boolean probeDone;
 
@@ -144,11 +146,20 @@ final class FinalAgreement {
   private void stopRemovedNodes() {
     Features features = world.config().core().features();
     if (!features.preVote() && !features.checkQuorum()) {
-      world.safety().members().removed().stream()
+      Configuration members = world.safety().members();
+      members.removed().stream()
           .map(world::node)
           .filter(SimulatedNode::running)
-          .forEach(SimulatedNode::crash);
+          .forEach(this::stop);
+      // A change that adds such a node again may have been in progress.
+      stopped.stream().filter(node -> members.contains(node.id())).forEach(SimulatedNode::start);
+      stopped.removeIf(SimulatedNode::running);
     }
+  }
+
+  private void stop(SimulatedNode removed) {
+    removed.crash();
+    stopped.add(removed);
   }
 
   private void probe() {
