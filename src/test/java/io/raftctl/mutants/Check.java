@@ -26,6 +26,7 @@ record Check(String name, List<String> tests, long seeds) {
 
   private static final int LIFECYCLE_LAST = 97;
   private static final int FORWARDED_TWICE = 98;
+  private static final int SEALED_HISTORY = 88;
 
   private static final String RAFT = "io/raftctl/raft";
   private static final String STORAGE = "io/raftctl/storage";
@@ -57,6 +58,11 @@ record Check(String name, List<String> tests, long seeds) {
               SCRIPTED,
               List.of("io.raftctl.lab.simulation.world.ForwardedWritesSimulationTest"),
               0));
+    }
+    if (mutant.bug() == SEALED_HISTORY) {
+      all.add(
+          new Check(
+              SCRIPTED, List.of("io.raftctl.lab.simulation.world.BlockRepairSimulationTest"), 0));
     }
     SortedSet<String> layers = new TreeSet<>();
     mutant.edits().forEach(edit -> layers.add(layer(edit.file())));

@@ -59,6 +59,7 @@ public final class StoreClients {
   private static final int CANDIDATES = 3;
   private static final int USERS_MAX = 2;
   private static final int STREAM_PUTS = 4;
+  private static final int BATCHES = 3;
   private static final int CANCELLING_ONE_IN = 3;
 
   /// The time for which a client of `/kv` watches.
@@ -100,7 +101,7 @@ public final class StoreClients {
       case PUT -> write(process, requests.put(unique(name)), _ -> {});
       case DELETE -> write(process, requests.delete(), _ -> {});
       case TXN -> write(process, requests.txn(unique(name)), _ -> {});
-      case BATCH -> write(process, requests.batch(unique(name)), _ -> {});
+      case BATCH -> writeBatches(process, () -> requests.batch(unique(name)), BATCHES);
       case COMPACT -> write(process, requests.compact(), _ -> {});
       case READ -> read(process, requests);
       case WATCH -> watch(process, requests, name);
@@ -116,6 +117,12 @@ public final class StoreClients {
       case EVENTS -> readEvents(process, requests.keys());
       case HISTORY -> world.keepHistory();
       case LOCK -> compete("lock" + random.nextInt(LOCKS), random);
+    }
+  }
+
+  private void writeBatches(ClientProcess process, Supplier<Request> batches, int count) {
+    if (count > 0) {
+      write(process, batches.get(), _ -> writeBatches(process, batches, count - 1));
     }
   }
 

@@ -10,8 +10,8 @@ public enum StoreRequest implements Named {
   DELETE,
   /// Runs a transaction with comparisons.
   TXN,
-  /// Changes many keys at once, so that the history soon fills a block. Some values are small, and
-  /// some stay for long.
+  /// Sends transactions that change many keys, so that the history soon fills a block. Some values
+  /// are small, and some stay for long.
   BATCH,
   COMPACT,
   /// Reads keys, also at earlier revisions and from each node's own state.
