@@ -183,6 +183,9 @@ public final class AssembledNode {
       listener.log().warn(file + " is corrupt and was renamed");
     }
     listener.membersChanged(status.members());
+    if (status.damage().any()) {
+      announceRepair();
+    }
     node.counters().sampleMemory(loop.memory());
     node.begin(parts, status);
     listener.begins(loop.identity().incarnation());
@@ -233,6 +236,13 @@ public final class AssembledNode {
     NodeStatus before = node.status();
     node.turned(takeStatus(), listener.allowsOwnReads());
     notices.notice(before, node.status());
+    if (node.status().damage().any() && !before.damage().any()) {
+      announceRepair();
+    }
+  }
+
+  private void announceRepair() {
+    listener.repairsFrom(loop.raft().membersAt(loop.raft().commitIndex()));
   }
 
   /// The time until a turn is due if no input arrives, by the node's clock.

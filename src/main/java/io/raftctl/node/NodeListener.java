@@ -39,6 +39,10 @@ public interface NodeListener {
   /// change.
   void membersChanged(Configuration members);
 
+  /// The node has lost entries, and also asks the members of its last committed configuration for
+  /// them.
+  default void repairsFrom(Configuration committed) {}
+
   /// The node stopped because its disk failed or an invariant was violated. The process should
   /// exit.
   ///

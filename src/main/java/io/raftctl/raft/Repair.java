@@ -178,9 +178,12 @@ final class Repair {
   }
 
   /// The nodes to ask: the other members by this node's log, and its leader, whose membership may
-  /// be in a lost entry. If the snapshot with the members is lost, every sender may be a member.
+  /// be in a lost entry. A node whose removal is not known to be committed may have the only copy.
+  /// If the snapshot with the members is lost, every sender may be a member.
   private NavigableSet<NodeId> peers() {
     NavigableSet<NodeId> peers = new TreeSet<>(state.others());
+    peers.addAll(state.configurations.at(state.commitIndex).members());
+    peers.remove(state.id());
     if (state.log.lacksSnapshot()) {
       peers.addAll(senders);
     }

@@ -366,6 +366,11 @@ public final class NodeServer implements AutoCloseable {
       }
 
       @Override
+      public void repairsFrom(Configuration committed) {
+        knownMembers.connectToFormer(committed);
+      }
+
+      @Override
       public void halted(String reason, Throwable cause) {
         log.error("halted: " + reason);
         halted.complete(reason);

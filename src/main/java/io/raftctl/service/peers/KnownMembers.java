@@ -120,6 +120,18 @@ public final class KnownMembers {
     }
   }
 
+  /// Connects to the members of an earlier configuration that the newest one lacks. Called by the
+  /// node's thread.
+  public void connectToFormer(Configuration earlier) {
+    MemberAddresses.of(earlier, settings)
+        .forEach(
+            (node, address) -> {
+              if (transport != null && !members.containsKey(node)) {
+                transport.connectTo(node, address);
+              }
+            });
+  }
+
   /// The nodes to which there are connections.
   SortedSet<NodeId> connected() {
     SortedSet<NodeId> nodes = new TreeSet<>(members.keySet());

@@ -397,6 +397,11 @@ public final class NodeRun implements AutoCloseable {
     }
 
     @Override
+    public void repairsFrom(Configuration committed) {
+      peering().known().connectToFormer(committed);
+    }
+
+    @Override
     public void halted(String reason, Throwable cause) {
       throw new AssertionError("only real threads report a halt", cause);
     }

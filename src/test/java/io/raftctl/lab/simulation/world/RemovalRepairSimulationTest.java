@@ -1,0 +1,67 @@
+package io.raftctl.lab.simulation.world;
+
+import static io.raftctl.lab.simulation.world.MixedDirectories.SECOND;
+import static io.raftctl.lab.simulation.world.MixedDirectories.await;
+import static io.raftctl.lab.simulation.world.MixedDirectories.submit;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.lab.simulation.disk.EntryRot;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.script.Action.DiskFault;
+import io.raftctl.raft.EntryId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.testing.CpuBound;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/// The only intact copy of an entry is at a node whose removal is not committed.
+@CpuBound
+class RemovalRepairSimulationTest {
+  private final World world =
+      new World(1, MixedDirectories.config(3, false), RunObservers.none(), InjectedBug.NONE);
+
+  @Test
+  void entryIsFetchedFromTheNodeThatIsBeingRemoved() {
+    for (SimulatedNode node : world.machines()) {
+      node.install(FormatVersion.NEWEST);
+      node.start();
+    }
+    await(world, () -> world.anyLeader().isPresent());
+    world.pass(5 * SECOND);
+    SimulatedNode leaving = world.anyLeader().orElseThrow();
+    List<SimulatedNode> others = world.machines().stream().filter(it -> it != leaving).toList();
+    SimulatedNode lagging = others.getFirst();
+    SimulatedNode damaged = others.getLast();
+    lagging.disk().inject(new DiskFault.HangForGood());
+    submit(leaving, "put k v");
+    EntryId written = leaving.raft().last();
+    var remaining = new TreeSet<>(List.of(damaged.id(), lagging.id()));
+    Configuration members = leaving.raft().members();
+    leaving.change(
+        members,
+        new MembershipChange(remaining, members.learners(), members.joining(), new TreeMap<>()),
+        _ -> {});
+    await(world, () -> !damaged.raft().members().contains(leaving.id()));
+    world.pass(SECOND / 20);
+    // With the longest log, the damaged node will vote for nobody.
+    leaving.disk().inject(new DiskFault.HangForGood());
+    leaving.submit(null, "put k w".getBytes(UTF_8), _ -> {});
+    world.pass(SECOND / 20);
+
+    world.machines().forEach(SimulatedNode::crash);
+    assertThat(EntryRot.inject(damaged.storage(), new SplittableRandom(1), written::equals))
+        .isEqualTo(written);
+    world.safety().disk(damaged.id()).rots(written);
+    world.machines().forEach(SimulatedNode::start);
+    world.pass(20 * SECOND);
+
+    assertThat(damaged.raft().damage().any()).isFalse();
+    assertThat(lagging.appliedIndex()).isGreaterThan(written.index());
+  }
+}
