@@ -63,7 +63,8 @@ public final class CorruptValues {
   /// Requests the repair of a value. Only the first of several corrupt values is logged.
   public void found(CorruptValueException corrupt) {
     boolean isFirst = places.isEmpty();
-    if (corrupt.place() instanceof ValuePlace place && places.add(place)) {
+    ValuePlace place = corrupt.place();
+    if (place != null && places.add(place)) {
       if (isFirst) {
         environment.log().warn(String.valueOf(corrupt.getMessage()));
       }

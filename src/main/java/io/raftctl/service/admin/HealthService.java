@@ -80,10 +80,11 @@ public final class HealthService {
         Objects.requireNonNullElse(store == null ? null : store.keySpace(), KeySpace.EMPTY);
     ExecMachine program = served.program();
     NodeCounters counters = node.counters();
+    SnapshotSaver saver = node.saver();
     var space =
         new Measurements.Space(
             keys.bytes(),
-            node.saver() instanceof SnapshotSaver saver ? saver.snapshotBytes() : 0,
+            saver == null ? 0 : saver.snapshotBytes(),
             node.freeBytes(),
             counters.memoryBytes(),
             counters.heapBytes(),

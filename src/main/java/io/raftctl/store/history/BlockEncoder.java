@@ -89,7 +89,8 @@ public final class BlockEncoder {
     }
     prefetch(pairs);
     for (int at = 0; at < pairs.length; at++) {
-      if (pairs[at] instanceof KeyValue pair && isInPart(pair)) {
+      KeyValue pair = pairs[at];
+      if (pair != null && isInPart(pair)) {
         previousValues[index.rowAt(position + at)] =
             parts.add(pair.value().shared(), pair.valueLength());
       }
@@ -199,12 +200,13 @@ public final class BlockEncoder {
     entry.putNumber(pair.version());
     entry.putNumber(pair.lease());
     long length = (long) BlockValues.KINDS * pair.valueLength();
+    LargeValue large = pair.largeValue();
     if (place != null) {
       entry.putNumber(length + BlockValues.IN_PART);
       entry.putNumber(place.part());
       entry.putNumber(place.offset());
       entry.putInt(place.checksum());
-    } else if (pair.largeValue() instanceof LargeValue large) {
+    } else if (large != null) {
       entry.putNumber(length + BlockValues.LARGE);
       entry.putNumber(list.add(large, revision));
     } else {

@@ -28,7 +28,7 @@ final class KeyFilter {
 
   /// All bits of a key are in one word, so a test misses the processor's cache once.
   private int word(long hash) {
-    return (int) ((hash >>> Integer.SIZE) * words.length >>> Integer.SIZE);
+    return (int) (((hash >>> Integer.SIZE) * words.length) >>> Integer.SIZE);
   }
 
   private static long bits(long hash) {

@@ -407,7 +407,8 @@ public final class KeySpace implements StateMachine.State {
     history.forEachUnsealed(
         pairs,
         pair -> {
-          if (pair.largeValue() instanceof LargeValue value) {
+          LargeValue value = pair.largeValue();
+          if (value != null) {
             action.accept(value);
           }
         });
@@ -419,7 +420,8 @@ public final class KeySpace implements StateMachine.State {
     history.forEachUnsealed(
         pairs,
         pair -> {
-          if (pair.largeValue() instanceof LargeValue value && isWanted.test(value)) {
+          LargeValue value = pair.largeValue();
+          if (value != null && isWanted.test(value)) {
             action.accept(pair);
           }
         });

@@ -260,7 +260,7 @@ class SealedHistoryTest {
       node.disk.crashAfter(operation);
       try {
         node.pass();
-        node.defragment();
+        var _ = node.defragment();
         hasCrashed = false;
       } catch (SimulatedDisk.SimulatedCrash e) {
         // The power is gone.

@@ -79,7 +79,8 @@ final class RandomStoreRequests {
   Request.Txn batch(String value) {
     List<Request.Operation> changes =
         new ArrayList<>(List.of(Request.Put.of(key(), Bytes.of(value))));
-    int first = Math.min(random.nextInt(BATCH_KEYS), random.nextInt(BATCH_KEYS));
+    int drawn = random.nextInt(BATCH_KEYS);
+    int first = Math.min(drawn, random.nextInt(BATCH_KEYS));
     for (int number = first; number < first + BATCH_CHANGES; number++) {
       Bytes key = Bytes.of("sb" + number);
       String letter = Character.toString(random.nextInt('a', 'z'));
