@@ -45,7 +45,9 @@ public final class HistoryBlock {
   private final boolean changesKeyCount;
   private final int indexPageBytesMax;
   private final int entryBytes;
-  private final long neededBytes;
+
+  /// The result of [#largeBytes] while no event is compacted.
+  private final long largeBytes;
 
   /// @param first the events up to this revision are compacted
   HistoryBlock(
@@ -66,7 +68,7 @@ public final class HistoryBlock {
         (int)
             (index.pages().stream().mapToLong(it -> it.extent().length()).sum()
                 / events.pages().stream().mapToInt(EventPages.Page::events).sum());
-    neededBytes = sumLargeBytes(first);
+    largeBytes = sumLargeBytes(first);
   }
 
   /// The revision before the first event.
@@ -153,9 +155,9 @@ public final class HistoryBlock {
     values.neededAfter(first).forEach(action);
   }
 
-  /// The length of these values.
+  /// The length of the values that [#forEachLarge] passes on.
   public long largeBytes(long first) {
-    return first <= start ? neededBytes : sumLargeBytes(first);
+    return first <= start ? largeBytes : sumLargeBytes(first);
   }
 
   private long sumLargeBytes(long first) {

@@ -158,11 +158,8 @@ final class CheckedStore {
   }
 
   void compact() {
-    compact(revision);
-  }
-
-  void compact(long oldestKept) {
-    var _ = execute(() -> new Request.Compact(oldestKept), EtcdError.COMPACTED);
+    long newest = revision;
+    var _ = execute(() -> new Request.Compact(newest), EtcdError.COMPACTED);
   }
 
   @Nullable KeyValue get(Bytes key) {
@@ -239,7 +236,7 @@ final class CheckedStore {
   }
 
   /// Whether a member answers a read now. If so, it must return these values.
-  boolean canRead(SimulatedNode member, Request.Range request, Map<Bytes, Bytes> expected) {
+  private boolean canRead(SimulatedNode member, Request.Range request, Map<Bytes, Bytes> expected) {
     if (member.run() == null) {
       return false;
     }
