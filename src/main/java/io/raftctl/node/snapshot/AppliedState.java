@@ -43,14 +43,16 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
 
   /// The state as a checkpoint that all members could read.
   SnapshotStore.CheckpointBody checkpoint() {
-    boolean takesBlocks = formats() >= FormatVersion.RELEASE_0_7;
-    return new SnapshotStore.CheckpointBody(
-        takesBlocks ? CheckpointFormat.VERSION : CheckpointFormat.WITHOUT_BLOCKS,
-        writer -> writeCheckpoint(writer, takesBlocks));
+    int version =
+        formats() >= FormatVersion.RELEASE_0_7
+            ? CheckpointFormat.VERSION
+            : CheckpointFormat.WITHOUT_BLOCKS;
+    return new SnapshotStore.CheckpointBody(version, writer -> writeCheckpoint(writer, version));
   }
 
-  private void writeCheckpoint(SnapshotWriter writer, boolean takesBlocks) throws IOException {
-    CheckpointOutput target = new CheckpointOutput(writer);
+  private void writeCheckpoint(SnapshotWriter writer, int version) throws IOException {
+    CheckpointOutput target = new CheckpointOutput(writer, version);
+    boolean takesBlocks = version != CheckpointFormat.WITHOUT_BLOCKS;
     try (OutputStream section =
         takesBlocks ? new ReferringOutput(target) : ReferringOutput.withoutBlocks(target)) {
       state.machine().write(section);

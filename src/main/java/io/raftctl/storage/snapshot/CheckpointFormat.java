@@ -20,7 +20,7 @@ import java.nio.ByteBuffer;
 /// lies in several chunks of the snapshot has a reference in each of them. So any part of the
 /// snapshot can be produced without the parts before it.
 ///
-/// Version 3 adds records that consist of a negative number (4):
+/// Version 3 adds shorter references ([ReferenceCodec]), and records that consist of a number (4):
 ///
 /// | record | meaning |
 /// |---|---|
@@ -41,12 +41,6 @@ public final class CheckpointFormat {
   /// A chunk is longer than the one that it stands for only if the values are very short.
   static final int CHUNK_BYTES_MAX = 4 * SnapshotFormat.CHUNK_BYTES_MAX;
 
-  /// The first field of a reference.
-  static final int REFERENCE = 0;
-
-  /// The length of a reference after its first field.
-  static final int REFERENCE_BYTES = 6 * Integer.BYTES;
-
   private CheckpointFormat() {}
 
   static boolean isVersion(int version) {
@@ -59,21 +53,12 @@ public final class CheckpointFormat {
       return count == place.length();
     }
 
-    void write(ByteBuffer target) {
-      target.putInt(REFERENCE).putInt(place.file()).putInt(place.offset());
-      target.putInt(place.length()).putInt(place.checksum()).putInt(from).putInt(count);
-    }
-
-    /// Reads a reference after its first field.
-    static Reference read(ByteBuffer source) throws IOException {
-      require(source.remaining() >= REFERENCE_BYTES);
-      ValuePlace place =
-          new ValuePlace(source.getInt(), source.getInt(), source.getInt(), source.getInt());
-      int from = source.getInt();
-      int count = source.getInt();
-      require(place.file() > 0 && place.offset() >= 0 && from >= 0 && count > 0);
-      require((long) from + count <= place.length());
-      return new Reference(place, from, count);
+    boolean isPossible() {
+      return place.file() > 0
+          && place.offset() >= 0
+          && from >= 0
+          && count > 0
+          && (long) from + count <= place.length();
     }
   }
 
@@ -88,11 +73,12 @@ public final class CheckpointFormat {
   }
 
   static void read(ByteBuffer chunk, Records records) throws IOException {
+    ReferenceCodec references = new ReferenceCodec();
     while (chunk.hasRemaining()) {
       require(chunk.remaining() >= Integer.BYTES);
       int length = chunk.getInt();
-      if (length == REFERENCE) {
-        records.reference(Reference.read(chunk));
+      if (ReferenceCodec.isReference(length)) {
+        records.reference(references.read(length, chunk));
       } else if (length < 0) {
         require(length >= INCOMPLETE);
         records.mark(length);
@@ -106,7 +92,11 @@ public final class CheckpointFormat {
 
   static void require(boolean isSound) throws IOException {
     if (!isSound) {
-      throw new IOException("a record of the checkpoint has impossible values");
+      throw impossible();
     }
+  }
+
+  static IOException impossible() {
+    return new IOException("a record of the checkpoint has impossible values");
   }
 }

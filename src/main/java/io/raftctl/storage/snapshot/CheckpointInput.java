@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads the state from a checkpoint ([CheckpointFormat]), without the values to which it refers.
 public final class CheckpointInput extends InputStream {
   private final InputStream section;
-  private final ByteBuffer fields = ByteBuffer.allocate(CheckpointFormat.REFERENCE_BYTES);
+  private final ByteBuffer fields = ByteBuffer.allocate(ReferenceCodec.BYTES_MAX);
+  private final ReferenceCodec references = new ReferenceCodec();
 
   /// The unread bytes of the current literal.
   private int left;
@@ -70,15 +71,15 @@ public final class CheckpointInput extends InputStream {
         return false;
       }
       int kind = fields.clear().getInt(0);
-      if (kind < 0) {
+      if (ReferenceCodec.isReference(kind)) {
+        fields.limit(section.readNBytes(fields.array(), 0, ReferenceCodec.bytesAfter(kind)));
+        CheckpointFormat.Reference read = references.read(kind, fields);
+        reference = isSkipping ? null : read;
+      } else if (kind < 0) {
         isSkipping =
             kind == CheckpointFormat.SKIP || (isSkipping && kind != CheckpointFormat.RESUME);
       } else if (isSkipping) {
-        section.skipNBytes(
-            kind == CheckpointFormat.REFERENCE ? CheckpointFormat.REFERENCE_BYTES : kind);
-      } else if (kind == CheckpointFormat.REFERENCE) {
-        fields.limit(section.readNBytes(fields.array(), 0, fields.capacity()));
-        reference = CheckpointFormat.Reference.read(fields);
+        section.skipNBytes(kind);
       } else {
         left = kind;
       }

@@ -10,6 +10,8 @@ public final class CheckpointOutput extends OutputStream {
   private static final int NO_LITERAL = -1;
 
   private final SnapshotWriter writer;
+  private final int version;
+  private ReferenceCodec references = new ReferenceCodec();
   private ByteBuffer records = ByteBuffer.allocate(4 << 10);
 
   /// The position of the length of the literal that takes the next bytes.
@@ -22,8 +24,9 @@ public final class CheckpointOutput extends OutputStream {
   private boolean isOnlyForNode;
   private boolean isSkipped;
 
-  public CheckpointOutput(SnapshotWriter writer) {
+  public CheckpointOutput(SnapshotWriter writer, int version) {
     this.writer = writer;
+    this.version = version;
   }
 
   @Override
@@ -51,13 +54,18 @@ public final class CheckpointOutput extends OutputStream {
     for (int done = 0; done < length; ) {
       int count = length - done;
       if (isOnlyForNode) {
-        var _ = take(CheckpointFormat.REFERENCE_BYTES);
+        var _ = take(ReferenceCodec.BYTES_MAX);
       } else {
         count = take(count);
       }
       endLiteral();
-      reserve(Integer.BYTES + CheckpointFormat.REFERENCE_BYTES);
-      new CheckpointFormat.Reference(place, from + done, count).write(records);
+      reserve(Integer.BYTES + ReferenceCodec.BYTES_MAX);
+      var reference = new CheckpointFormat.Reference(place, from + done, count);
+      if (version == CheckpointFormat.WITHOUT_BLOCKS) {
+        ReferenceCodec.writeLong(reference, records);
+      } else {
+        references.writeShortest(reference, records);
+      }
       done += count;
     }
   }
@@ -131,6 +139,7 @@ public final class CheckpointOutput extends OutputStream {
     endLiteral();
     writer.writeChunk(SnapshotFormat.STATE, records.flip());
     records.clear();
+    references = new ReferenceCodec();
     represented = 0;
     if (isOnlyForNode) {
       mark(CheckpointFormat.ONLY_NODE);

@@ -204,7 +204,6 @@ class ValueSpaceTest {
   void snapshotThatDoesNotFitDoesNotDelayTheFirstCheckpoint() {
     ValueNode source = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
     IntStream.range(0, KEYS).forEach(key -> source.put("k" + key, 1000 + key));
-    source.compact();
     source.snapshot();
     source.disk.crash();
     ValueNode restored = new ValueNode(source.disk, ValueNode.OPTIONS);
