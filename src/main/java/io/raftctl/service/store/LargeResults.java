@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// Reads the large values of results from the disk, within the memory that the node has for reads.
-/// Any thread may call, and no call waits.
+/// Any thread may call.
 final class LargeResults {
   /// Values up to this size need no memory beyond that of their request.
   private static final int SHORT_BYTES_MAX = 8 << 10;
@@ -38,13 +38,15 @@ final class LargeResults {
   }
 
   /// The result with its values in the heap, unless it is long.
-  CompletableFuture<Result> loaded(Caller caller, KeySpace keys, Result result) {
+  ///
+  /// @param mayWait whether the calling thread may read short values itself
+  CompletableFuture<Result> loaded(Caller caller, KeySpace keys, Result result, boolean mayWait) {
     long bytes = result.largeBytes();
     if (bytes == 0) {
       return CompletableFuture.completedFuture(result);
     }
     if (bytes <= SHORT_BYTES_MAX) {
-      return CompletableFuture.supplyAsync(result::loaded, atLength);
+      return CompletableFuture.supplyAsync(result::loaded, mayWait ? Runnable::run : atLength);
     }
     keepValues(caller).accept(keys);
     long share = caller.memory().account().limit(Share.READS) / LOADED_SHARE_DIVISOR;

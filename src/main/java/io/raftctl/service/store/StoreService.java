@@ -245,8 +245,13 @@ public final class StoreService {
     return observed(
         caller,
         request,
-        CompletableFuture.runAsync(() -> admission.admit(caller, request), executorFor(request))
-            .thenCompose(_ -> selectWithMemory(caller, keys, request, type)));
+        CompletableFuture.completedFuture(keys)
+            .thenComposeAsync(
+                _ -> {
+                  var _ = admission.admit(caller, request);
+                  return selectWithMemory(caller, keys, request, type);
+                },
+                executorFor(request)));
   }
 
   /// A forwarded request is logged by the node that knows its client.
@@ -272,7 +277,7 @@ public final class StoreService {
             keys -> selectWithMemory(caller, keys, request, type), executorFor(request));
   }
 
-  /// A long list is made only once there is memory for it.
+  /// A long list is made only once there is memory for it. Runs on [#executorFor] the request.
   private <R extends Result> CompletableFuture<R> selectWithMemory(
       Caller caller, KeySpace keys, Request request, Class<R> type) {
     long bytes = ReadMemory.of(keys, request);
@@ -283,8 +288,11 @@ public final class StoreService {
                 .memory()
                 .awaitRead(bytes)
                 .thenApplyAsync(_ -> select(keys, request, type), atLength);
+    boolean mayWait = executorFor(request) == atLength;
     return store.local().values().isUsed()
-        ? selected.thenCompose(it -> largeResults.loaded(caller, keys, it)).thenApply(type::cast)
+        ? selected
+            .thenCompose(it -> largeResults.loaded(caller, keys, it, mayWait))
+            .thenApply(type::cast)
         : selected;
   }
 
