@@ -46,7 +46,12 @@ final class NodeTraining {
 
   private static final int VALUE_BYTES = 256;
   private static final int LARGE_VALUE_BYTES = 2048;
-  private static final int SNAPSHOT_BYTES = 64 << 20;
+  private static final int SNAPSHOT_BYTES = 16 << 20;
+
+  /// After so many requests, nodes seal their history. Its default limit would prevent that.
+  private static final int REQUESTS_FOR_BLOCKS = 80_000;
+
+  private static final long HISTORY_BYTES = 1 << 30;
 
   private static final Duration LOAD_TIME_MAX = Duration.ofSeconds(10);
 
@@ -55,13 +60,13 @@ final class NodeTraining {
   /// @param isQuick whether the load is only long enough to record the classes
   static void run(Path data, boolean isQuick) throws IOException, InterruptedException {
     int requests = isQuick ? 1 : REQUESTS;
-    trainForNodes(data, requests);
+    trainForNodes(data, requests, isQuick ? 1 : REQUESTS_FOR_BLOCKS);
     trainForNewMembers(Files.createDirectory(data.resolve("join")), requests);
   }
 
   /// Two nodes, so that the classes for elections and messages between nodes are recorded too. They
   /// use plain text first, and then TLS.
-  private static void trainForNodes(Path data, int requests)
+  private static void trainForNodes(Path data, int requests, int requestsForBlocks)
       throws IOException, InterruptedException {
     Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     TlsIdentity identity = newIdentity(data.resolve("certs"));
@@ -72,7 +77,7 @@ final class NodeTraining {
       try (NodeServer _ = start(second)) {
         TypicalCommands.run(TypicalCommands.quiet(endpoint, data));
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
-        putUnderLoad(both, false, 0, VALUE_BYTES, requests);
+        putUnderLoad(both, false, 0, VALUE_BYTES, requestsForBlocks);
         putUnderLoad(both, true, 0, VALUE_BYTES, requests);
         putUnderLoad(
             both.with(ClientCredentials.of(identity)),
@@ -205,7 +210,7 @@ final class NodeTraining {
         snapshotBytes,
         data.resolve("ready-" + index),
         tls,
-        EtcdSettings.DEFAULT,
+        EtcdSettings.ofNode(HISTORY_BYTES, false),
         false);
   }
 
