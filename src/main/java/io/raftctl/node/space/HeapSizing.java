@@ -25,10 +25,10 @@ public final class HeapSizing {
   /// The space that even a small heap leaves for the young generation.
   private static final long YOUNG_BYTES_MIN = 32 << 20;
 
-  /// Markings are costly, so a busy node may keep the garbage of five seconds, up to this size.
+  /// Markings are costly, so a busy node may keep the garbage of ten seconds, up to this size.
   private static final long GARBAGE_BYTES_BUSY = 128 << 20;
 
-  private static final int GARBAGE_INTERVALS = 10;
+  private static final int GARBAGE_INTERVALS = 20;
 
   /// A marking begins when the heap has grown by so many young generations since the last one, or
   /// by a quarter of large data. G1 still adds regions when collections take much of the time, and

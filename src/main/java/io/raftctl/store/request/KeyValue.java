@@ -92,10 +92,17 @@ public sealed class KeyValue {
   /// @param old the key before it; null if there was none
   public static KeyValue put(
       @Nullable KeyValue old, Bytes key, Bytes value, long revision, long lease) {
-    return old == null
-        ? of(key, value, revision, revision, 1, lease)
-        // Equal keys share their memory.
-        : of(old.key(), value, old.createRevision(), revision, old.version() + 1, lease);
+    if (old == null) {
+      return of(key, value, revision, revision, 1, lease);
+    }
+    Bytes kept = hasOwnKey(key, value) ? key : old.key();
+    return of(kept, value, old.createRevision(), revision, old.version() + 1, lease);
+  }
+
+  /// Equal keys share their memory, unless a copy adds little to a value in the heap. The copy lies
+  /// beside its pair. References to distant keys would double the collector's work for old pairs.
+  private static boolean hasOwnKey(Bytes key, Bytes value) {
+    return value.length() <= LargeValue.SMALL_BYTES_MAX && key.length() <= value.length() / 4;
   }
 
   /// The record of a deletion.
