@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /// The loop's thread calls [#tick], [#keep] and [#beginRound]; any thread may call the other
 /// methods.
 public final class ValueStore implements Values, AutoCloseable {
+  /// All nodes seal the same events at about the same time, so a long sync would stall the logs of
+  /// a majority.
+  private static final int BLOCK_PIECE_BYTES = 1 << 20;
+
   /// The interfaces to the threads of the node.
   ///
   /// @param writing runs the writes of values, one after another
@@ -84,7 +88,8 @@ public final class ValueStore implements Values, AutoCloseable {
     this.scrubber = new ValueScrubber(environment.reading);
     this.cleaner = new ValueCleaner(files, options);
     this.writer = new ValueWriter(files, options.fileBytes(), files::release);
-    this.blockWriter = new ValueWriter(files, options.fileBytes(), files::release);
+    this.blockWriter =
+        new ValueWriter(files, options.fileBytes(), BLOCK_PIECE_BYTES, files::release);
     this.batch = new ValueBatch(writer, options);
   }
 

@@ -22,6 +22,7 @@ public final class ValueWriter {
   private final Disk disk;
   private final ValueFiles files;
   private final int fileBytes;
+  private final int pieceBytes;
   private final IntConsumer completed;
 
   /// The file that takes the next values; null until there are some.
@@ -36,6 +37,12 @@ public final class ValueWriter {
   /// @param fileBytes a file of this size gets no more values
   /// @param completed takes the number of each file that is synced and gets no more values
   public ValueWriter(ValueFiles files, int fileBytes, IntConsumer completed) {
+    this(files, fileBytes, PIECE_BYTES, completed);
+  }
+
+  /// @param pieceBytes the file is synced after so many bytes
+  public ValueWriter(ValueFiles files, int fileBytes, int pieceBytes, IntConsumer completed) {
+    this.pieceBytes = pieceBytes;
     this.disk = files.disk();
     this.files = files;
     this.fileBytes = fileBytes;
@@ -85,7 +92,7 @@ public final class ValueWriter {
     files.grown(number, size);
     if (size >= fileBytes) {
       completeFile();
-    } else if (size - syncedSize >= PIECE_BYTES) {
+    } else if (size - syncedSize >= pieceBytes) {
       sync();
     }
   }

@@ -117,16 +117,22 @@ public final class BlockEncoder {
         read += value[at];
       }
     }
-    prefetched = read;
+    prefetched += read;
+  }
+
+  private void prefetchPage(int first, int end) {
+    @Nullable KeyValue[] pairs = new KeyValue[end - first];
+    for (int row = first; row < end; row++) {
+      pairs[row - first] = events.get(row).pair();
+      KeyValue old = events.get(row).previous();
+      prefetched += old == null ? 0 : old.version();
+    }
+    prefetch(pairs);
   }
 
   /// @return the row after the page's last event
   private int addPage(int first, int endMax) throws IOException {
-    @Nullable KeyValue[] pairs = new KeyValue[endMax - first];
-    for (int row = first; row < endMax; row++) {
-      pairs[row - first] = events.get(row).pair();
-    }
-    prefetch(pairs);
+    prefetchPage(first, endMax);
     parts.begin();
     int firstLarge = written.size();
     int end = first;

@@ -48,11 +48,12 @@ final class IndexEncoder {
     for (int row = 0; row < rows; row++) {
       addKey(row, events.get(row).pair());
     }
-    sorted = KeyOrder.of(rows, this::compare);
+    KeyOrder order = new KeyOrder(keys.array(), keyOffsets);
+    sorted = order.sorted();
     for (int at = 1; at < rows; at++) {
       int row = sorted[at - 1];
       overwritten.set(
-          row, revisions[sorted[at]] == revisions[row] && compare(sorted[at], row) == 0);
+          row, revisions[sorted[at]] == revisions[row] && order.compare(sorted[at], row) == 0);
     }
   }
 
@@ -62,17 +63,6 @@ final class IndexEncoder {
     filter.add(pair.key());
     revisions[row] = pair.modRevision();
     deletions.set(row, pair.isDeletion());
-  }
-
-  private int compare(int left, int right) {
-    byte[] bytes = keys.array();
-    return Arrays.compareUnsigned(
-        bytes,
-        keyOffsets[left],
-        keyOffsets[left + 1],
-        bytes,
-        keyOffsets[right],
-        keyOffsets[right + 1]);
   }
 
   /// The row at a position in the order of the keys.

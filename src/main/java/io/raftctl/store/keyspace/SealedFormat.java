@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The parts in which a checkpoint with blocks differs from a snapshot ([KeySpaceFormat]). It
 /// begins with a description that only the node itself reads:
@@ -47,11 +46,18 @@ final class SealedFormat {
   private final long first;
   private final BlockOutput out;
 
+  /// The keys at the end of the sealed history that no event of the history has written.
+  private final List<KeyValue> unchangedKeys;
+
   SealedFormat(KeyHistory history, BlockOutput out) {
     this.history = history;
     this.sealed = history.sealed();
     this.first = history.first();
     this.out = out;
+    this.unchangedKeys =
+        sealed.keys().in(KeyRange.ALL).stream()
+            .filter(pair -> pair.modRevision() <= first)
+            .toList();
   }
 
   void writeDescription() throws IOException {
@@ -62,14 +68,13 @@ final class SealedFormat {
     FieldFormat.write(sealed.blocks(), out, (block, _) -> block.write(first, out));
     FieldFormat.write(
         List.copyOf(history.full().headMap(sealed.end()).values()), out, SealedFormat::describe);
-    long unchanged = unchangedKeys().count();
-    out.writeInt((int) (sealed.keys().size() - unchanged));
+    out.writeInt(sealed.keys().size() - unchangedKeys.size());
     for (KeyValue pair : sealed.keys().in(KeyRange.ALL)) {
       if (pair.modRevision() > first) {
         FieldFormat.write(pair, out);
       }
     }
-    out.writeLong(unchanged);
+    out.writeLong(unchangedKeys.size());
     out.writeFor(Audience.BOTH);
   }
 
@@ -100,14 +105,10 @@ final class SealedFormat {
         0);
   }
 
-  private Stream<KeyValue> unchangedKeys() {
-    return sealed.keys().in(KeyRange.ALL).stream().filter(pair -> pair.modRevision() <= first);
-  }
-
   /// A corrupt block must not prevent a checkpoint, or the log would fill the disk.
   @SuppressWarnings("ReferenceEquality") // Both iterators return the objects of the same tree.
   void writeFirstKeys() throws IOException {
-    Iterator<KeyValue> unchanged = unchangedKeys().iterator();
+    Iterator<KeyValue> unchanged = unchangedKeys.iterator();
     KeyValue next = unchanged.hasNext() ? unchanged.next() : null;
     try {
       Collection<KeyValue> all = sealed.at(first, KeyRange.ALL);
