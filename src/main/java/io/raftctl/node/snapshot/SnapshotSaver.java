@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | a defrag, or the [SpacePolicy] | `COMPLETING_FILES` | `SPACE` is requested |
 /// | a request, or the [SnapshotSchedule] | `SAVING` | `SPACE` again, if it could free more |
-/// | a corrupt block has a copy | `SEALING` | `CHECKPOINT` is requested |
+/// | a corrupt block has a copy | `SEALING` | `CHECKPOINT` and `REPLACEMENT` are requested |
 /// | the history is long, and the disk has space | `SEALING` | |
 ///
 /// No snapshot begins while a block is being sealed. Its state would lack the block, so it would
@@ -62,7 +62,9 @@ public final class SnapshotSaver {
     /// A snapshot that replaces the older ones and the log.
     SPACE,
     /// A checkpoint as soon as the formats allow one, even if no entry was applied.
-    CHECKPOINT
+    CHECKPOINT,
+    /// That checkpoint replaces the older ones, which refer to a corrupt block.
+    REPLACEMENT
   }
 
   /// A requested snapshot could not be written, and none was written since.
@@ -318,7 +320,10 @@ public final class SnapshotSaver {
   private void beginSnapshot(Consumer<Consumer<@Nullable AppliedState>> state) {
     activity = Activity.SAVING;
     Cleaning cleaning = defrags.isEmpty() ? policy.cleaning() : Cleaning.THOROUGH;
-    boolean freesSpace = requests.remove(Request.SPACE) || cleaning != Cleaning.SPARSE;
+    boolean freesSpace =
+        requests.remove(Request.SPACE)
+            || requests.contains(Request.REPLACEMENT)
+            || cleaning != Cleaning.SPARSE;
     boolean isRequested = requests.remove(Request.SNAPSHOT) || space.isLow();
     var plan =
         new SnapshotJob.Plan(
@@ -379,6 +384,7 @@ public final class SnapshotSaver {
     failure = isRetried ? new Failure(ticks + RETRY_TICKS, wasCheckpoint) : null;
     if (result.isCheckpointCurrent()) {
       requests.remove(Request.CHECKPOINT);
+      requests.remove(Request.REPLACEMENT);
     }
     if (result.canFreeMore()) {
       requests.add(Request.SPACE);
@@ -395,7 +401,10 @@ public final class SnapshotSaver {
           machine,
           (state, blocks) -> HistorySealing.replace(state, repair.copy, blocks),
           cause -> {
-            requests.add(Request.CHECKPOINT);
+            if (cause == null) {
+              requests.add(Request.CHECKPOINT);
+              requests.add(Request.REPLACEMENT);
+            }
             complete(repair.done, cause);
           });
     } else if (ticks >= nextSealingTick && !space.isLow()) {

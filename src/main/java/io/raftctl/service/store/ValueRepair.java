@@ -60,6 +60,9 @@ final class ValueRepair {
   private Duration pause = PAUSE_MIN;
   private String lastWarning = "";
 
+  /// Whether the last line about repairs has named corrupt values.
+  private boolean isReportedCorrupt;
+
   /// The values that this pass has not requested yet.
   private final Deque<KeyValue> remaining = new ArrayDeque<>();
 
@@ -249,7 +252,7 @@ final class ValueRepair {
       var _ = corrupt().in(this::keys); // It forgets the replaced blocks.
     }
     if (repaired > 0) {
-      log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, corrupt().count()));
+      report();
     } else if (isCompacted && store.needsCorruptValue()) {
       warn("the other nodes have compacted a value that is corrupt here; requesting a snapshot");
       node.replaceState(appliedIndex);
@@ -272,11 +275,20 @@ final class ValueRepair {
     background.after(
         pause,
         () -> {
+          if (isReportedCorrupt && corrupt().count() == 0) {
+            report(); // The rest was in replaced blocks, or was compacted.
+          }
           isRunning.set(false);
           if (corrupt().count() > 0) {
             request();
           }
         });
+  }
+
+  private void report() {
+    long count = corrupt().count();
+    isReportedCorrupt = count > 0;
+    log.accept("repaired values: %d; still corrupt: %d".formatted(repaired, count));
   }
 
   private void warn(String line) {

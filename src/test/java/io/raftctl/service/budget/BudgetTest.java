@@ -106,6 +106,24 @@ class BudgetTest {
   }
 
   @Test
+  void readIsExtendedOnceAndOnlyWithFreeMemory() {
+    long part = budget.limit(Share.READS) / 8;
+    RequestMemory first = new RequestMemory(budget.newAccount());
+    RequestMemory second = new RequestMemory(budget.newAccount());
+    assertThat(first.tryExtendRead(part)).as("without a read").isFalse();
+    assertThat(first.awaitRead(part)).isCompleted();
+    assertThat(second.awaitRead(2 * part)).isCompleted();
+
+    assertThat(first.tryExtendRead(4 * part)).isFalse();
+    second.close();
+    assertThat(first.tryExtendRead(4 * part)).isTrue();
+    assertThat(first.tryExtendRead(part / 8)).isFalse();
+
+    first.close();
+    assertThat(budget.used(Share.READS)).isZero();
+  }
+
+  @Test
   void shareIsNeverExceededAndReturnsToZero() {
     Random random = new Random(1);
     List<Account> accounts = new ArrayList<>();
