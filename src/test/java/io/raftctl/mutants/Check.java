@@ -26,6 +26,7 @@ record Check(String name, List<String> tests, long seeds) {
 
   private static final int LIFECYCLE_LAST = 97;
   private static final int FORWARDED_TWICE = 98;
+  private static final int NOT_REPAIRED = 83;
   private static final int SEALED_HISTORY = 88;
 
   private static final String RAFT = "io/raftctl/raft";
@@ -58,6 +59,11 @@ record Check(String name, List<String> tests, long seeds) {
               SCRIPTED,
               List.of("io.raftctl.lab.simulation.world.ForwardedWritesSimulationTest"),
               0));
+    }
+    if (mutant.bug() == NOT_REPAIRED && mutant.isIn(RAFT)) {
+      all.addFirst(
+          new Check(
+              SCRIPTED, List.of("io.raftctl.lab.simulation.world.RemovalRepairSimulationTest"), 0));
     }
     if (mutant.bug() == SEALED_HISTORY) {
       all.add(

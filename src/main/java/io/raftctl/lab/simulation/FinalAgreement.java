@@ -202,6 +202,7 @@ final class FinalAgreement {
       Raft raft = node.raft();
       boolean agrees =
           raft != null
+              && !node.diskHangs() // A hang outlasts the other faults.
               && raft.term() == leader.term()
               && leader.id().equals(raft.leader())
               && raft.last().equals(leader.last())

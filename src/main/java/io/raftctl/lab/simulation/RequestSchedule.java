@@ -62,7 +62,7 @@ final class RequestSchedule {
   /// A use of the store with revisions.
   static Request ofStore(RandomGenerator random) {
     return new Request.Store(
-        switch (random.nextInt(21)) {
+        switch (random.nextInt(24)) {
           case 0 -> StoreRequest.COMPACT;
           case 1 -> StoreRequest.LOCK;
           case 2, 3 -> StoreRequest.WATCH;
@@ -77,7 +77,7 @@ final class RequestSchedule {
                 default -> StoreRequest.PUT;
               };
           case 17 -> random.nextBoolean() ? StoreRequest.USER : StoreRequest.HISTORY;
-          case 18, 19, 20 -> StoreRequest.BATCH;
+          case 18, 19, 20, 21, 22, 23 -> StoreRequest.BATCH;
           default -> StoreRequest.PUT;
         });
   }

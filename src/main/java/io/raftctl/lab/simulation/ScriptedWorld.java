@@ -15,6 +15,7 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.recovery.CompetingWorkers;
 import io.raftctl.lab.simulation.recovery.ExpiringCounter;
 import io.raftctl.lab.simulation.recovery.FullDisks;
+import io.raftctl.lab.simulation.recovery.LostBlocks;
 import io.raftctl.lab.simulation.recovery.LostValues;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
@@ -175,6 +176,9 @@ public final class ScriptedWorld {
     workload.checkAtEnd();
     if (agrees && cluster.config().core().isToScale() && hasFormats(FormatVersion.RELEASE_0_5)) {
       RandomGenerator random = RandomSources.of(seed, "recovery");
+      if (hasFormats(FormatVersion.RELEASE_0_7)) {
+        new LostBlocks(cluster, RandomSources.of(seed, "blocks")).check();
+      }
       new FullDisks(cluster, random).check();
       new LostValues(cluster, random).check();
 

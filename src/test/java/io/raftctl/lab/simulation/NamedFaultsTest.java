@@ -99,8 +99,10 @@ class NamedFaultsTest {
     }
     return switch (fault) {
       // A node with a hanging disk may have to be killed.
-      case SLOW_DISK, BIT_ROT, LOST_DISK ->
-          mark == Mark.POWER_FAILED || mark == Mark.PROCESS_KILLED;
+      case SLOW_DISK, BIT_ROT -> mark == Mark.POWER_FAILED || mark == Mark.PROCESS_KILLED;
+      // A node that has lost its disk may rejoin.
+      case LOST_DISK ->
+          mark == Mark.POWER_FAILED || mark == Mark.PROCESS_KILLED || mark == Mark.NODE_JOINED;
       // A node restarts when it moves, and some joining nodes never get large messages.
       case MEMBERSHIP ->
           mark == Mark.POWER_FAILED

@@ -29,8 +29,9 @@ class ShrinkTest {
   /// A bug, and the size of the smallest run that shows it.
   ///
   /// @param what the necessary parts of that run
+  /// @param invariant the one that this run breaks. Other seeds may break another one first
   /// @param actionsMax the most requests and faults in that run
-  record Bug(String what, InjectedBug injectedBug, int actionsMax) {
+  record Bug(String what, InjectedBug injectedBug, String invariant, int actionsMax) {
     SimulationFailure firstFailure() {
       return firstFailure(_ -> true);
     }
@@ -39,7 +40,7 @@ class ShrinkTest {
       for (long seed = 1; seed <= SEEDS; seed++) {
         SimulationFailure failure =
             paces.test(RandomWorlds.of(seed, RunOptions.NONE).pace()) ? failure(seed) : null;
-        if (failure != null) {
+        if (failure != null && failure.invariant().equals(invariant)) {
           return failure;
         }
       }
@@ -66,15 +67,16 @@ class ShrinkTest {
   }
 
   private static final Bug NOTHING_IS_SYNCED =
-      new Bug("a write, and a node whose power fails", Bugs.SYNCS_HAVE_NO_EFFECT, 4);
+      new Bug("a write, and a node whose power fails", Bugs.SYNCS_HAVE_NO_EFFECT, "durability", 4);
 
   private static List<Bug> bugs() {
     return List.of(
         NOTHING_IS_SYNCED,
-        new Bug("candidates at one time", Bugs.EVERY_VOTE_IS_GRANTED, 4),
-        new Bug("two nodes and the first entry", Bugs.MORE_IS_ACCEPTED_THAN_IS_SYNCED, 0),
-        new Bug("two nodes", Bugs.NO_VOTE_IS_GRANTED, 0),
-        new Bug("two requests, or one that is sent twice", Bugs.SESSIONS_REMEMBER_NOTHING, 4));
+        new Bug("candidates at one time", Bugs.EVERY_VOTE_IS_GRANTED, "one vote", 4),
+        new Bug("two nodes and a second entry", Bugs.MORE_IS_ACCEPTED_THAN_IS_SYNCED, "commit", 1),
+        new Bug("two nodes", Bugs.NO_VOTE_IS_GRANTED, "convergence", 0),
+        new Bug(
+            "two requests, or one that is sent twice", Bugs.SESSIONS_REMEMBER_NOTHING, "order", 4));
   }
 
   @ParameterizedTest

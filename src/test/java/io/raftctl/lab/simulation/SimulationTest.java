@@ -70,8 +70,8 @@ class SimulationTest {
     least.put(Mark.CHECKPOINT_WRITTEN, SEEDS);
     least.put(Mark.VALUE_FILE_REMOVED, SEEDS);
     least.put(Mark.DEFRAGMENTED, SEEDS);
-    least.put(Mark.BLOCK_SEALED, SEEDS);
-    least.put(Mark.BLOCK_DROPPED, SEEDS / 2);
+    least.put(Mark.BLOCK_SEALED, 10 * SEEDS);
+    least.put(Mark.BLOCK_DROPPED, 4 * SEEDS);
     least.put(Mark.VALUE_REPAIRED, SEEDS / 50);
     least.put(Mark.STATE_DISCARDED, SEEDS / 10);
     least.put(Mark.FIGURE_8, SEEDS / 20);
@@ -101,6 +101,9 @@ class SimulationTest {
     all.assertThat(runs.stream().mapToLong(run -> run.report.reads()).sum())
         .as("answered reads")
         .isGreaterThan(20 * SEEDS);
+    all.assertThat(runs.stream().filter(run -> run.coverage.count(Mark.BLOCK_SEALED) > 0).count())
+        .as("seeds with blocks")
+        .isGreaterThan(SEEDS / 2);
     least()
         .forEach(
             (mark, least) ->
@@ -108,6 +111,15 @@ class SimulationTest {
                     .as(mark.word())
                     .isGreaterThanOrEqualTo(least));
     all.assertAll();
+  }
+
+  /// The few seeds of each build. They find the loss of a value whose put is sealed (mutant 88d).
+  @Test
+  void someSeedsSealAndDropBlocks() {
+    List<Run> runs = LongStream.of(6, 9, 10).mapToObj(SimulationTest::run).toList();
+
+    assertThat(List.of(Mark.BLOCK_SEALED, Mark.BLOCK_DROPPED, Mark.VALUE_FILE_REMOVED))
+        .allMatch(mark -> runs.stream().anyMatch(run -> run.coverage.count(mark) > 0));
   }
 
   private static Run run(long seed) {
@@ -188,8 +200,7 @@ class SimulationTest {
 
     @Test
     void acceptanceOfUnsyncedEntries() {
-      assertThat(firstFailure(Bugs.MORE_IS_ACCEPTED_THAN_IS_SYNCED))
-          .containsAnyOf("commit:", "leader completeness", "state machine safety");
+      assertFound(Bugs.MORE_IS_ACCEPTED_THAN_IS_SYNCED, _ -> true, "commit:");
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 final class RandomStoreRequests {
   private static final int KEYS = 5;
   private static final int BATCH_KEYS = 24;
-  private static final int BATCH_CHANGES = 16;
+  private static final int BATCH_CHANGES = 40;
   private static final List<Request.Target> TARGETS =
       List.of(Request.Target.values()).subList(1, Request.Target.values().length);
 

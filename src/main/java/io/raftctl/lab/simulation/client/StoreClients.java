@@ -59,7 +59,7 @@ public final class StoreClients {
   private static final int CANDIDATES = 3;
   private static final int USERS_MAX = 2;
   private static final int STREAM_PUTS = 4;
-  private static final int BATCHES = 3;
+  private static final int BATCHES = 2;
   private static final int CANCELLING_ONE_IN = 3;
 
   /// The time for which a client of `/kv` watches.

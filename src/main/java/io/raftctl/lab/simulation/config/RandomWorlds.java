@@ -154,7 +154,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
               ? SessionLimits.DEFAULT
               : new SessionLimits(pick(2, 4, 10), pick(600, 4_000), 10_000),
           values(),
-          faults.hasNameless(oneIn(3)),
+          faults.hasNameless(oneIn(4)),
           true);
     }
 

@@ -12,11 +12,13 @@ import io.raftctl.raft.Raft;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
+import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -285,5 +287,27 @@ final class CheckedStore {
     return member
         + " with "
         + disk.contents().stream().map(name -> name + ": " + disk.contents(name).length).toList();
+  }
+
+  /// Flips a bit of a value on a member's disk.
+  ///
+  /// @return whether a value file had the value
+  boolean corrupt(SimulatedNode member, Bytes value) {
+    SimulatedDisk disk = member.storage();
+    boolean isFound = false;
+    for (String name : disk.contents().stream().filter(ValueFiles::isName).toList()) {
+      byte[] bytes = disk.contents(name);
+      int at =
+          new String(bytes, StandardCharsets.ISO_8859_1)
+              .indexOf(new String(value.shared(), StandardCharsets.ISO_8859_1));
+      if (at >= 0) {
+        world.note(member.id(), name + " of " + member.id() + " rots");
+        bytes[at + value.length() / 2] ^= 1;
+        disk.rot(name, bytes);
+        member.expectCorruptValues();
+        isFound = true;
+      }
+    }
+    return isFound;
   }
 }

@@ -1,18 +1,15 @@
 package io.raftctl.lab.simulation.recovery;
 
-import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.snapshot.SalvagedState;
 import io.raftctl.storage.offline.Survivor;
-import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,7 +54,7 @@ public final class LostValues {
     store.defragment();
     Bytes value = store.put(0);
     for (SimulatedNode member : store.members()) {
-      store.await("a value is not written", () -> corrupt(member, value));
+      store.await("a value is not written", () -> store.corrupt(member, value));
     }
     store.compareAndPut(0);
     store.requireAgreement();
@@ -65,7 +62,7 @@ public final class LostValues {
 
   private void loseValueWithoutCopy() {
     Bytes value = putOldValues().getFirst();
-    store.members().forEach(member -> corrupt(member, value));
+    store.members().forEach(member -> store.corrupt(member, value));
     checkSalvage(store.anyMember());
     store.delete(KeyRange.key(CheckedStore.key(0)), true);
     var _ = store.put(1);
@@ -97,7 +94,7 @@ public final class LostValues {
     List<Bytes> values = putOldValues();
     SimulatedNode leader = store.leader();
     long term = Objects.requireNonNull(leader.raft()).term();
-    values.forEach(value -> corrupt(leader, value));
+    values.forEach(value -> store.corrupt(leader, value));
     store.compareAndPut(0);
     store.await(
         "node " + leader.id() + " has kept the leadership without its values",
@@ -108,28 +105,10 @@ public final class LostValues {
   private void loseValueThatPeersCompact(SimulatedNode member) {
     Bytes value = putOldValues().getFirst();
     store.takeDown(member);
-    var _ = corrupt(member, value);
+    var _ = store.corrupt(member, value);
     store.compareAndPut(0);
     var _ = store.put(1);
     store.compact();
     store.requireAgreement();
-  }
-
-  /// @return whether a value file had the value
-  private boolean corrupt(SimulatedNode member, Bytes value) {
-    SimulatedDisk disk = member.storage();
-    boolean isFound = false;
-    for (String name : disk.contents().stream().filter(ValueFiles::isName).toList()) {
-      byte[] bytes = disk.contents(name);
-      int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(value.text());
-      if (at >= 0) {
-        world.note(member.id(), name + " of " + member.id() + " rots");
-        bytes[at + value.length() / 2] ^= 1;
-        disk.rot(name, bytes);
-        member.expectCorruptValues();
-        isFound = true;
-      }
-    }
-    return isFound;
   }
 }

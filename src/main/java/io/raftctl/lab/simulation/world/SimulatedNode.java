@@ -105,9 +105,9 @@ public final class SimulatedNode {
     boolean keepsBooks = world.config().core().keepsBooks();
     this.incarnation =
         keepsBooks ? world.injectedBug().incarnation(drawn) : NodeIncarnation.UNKNOWN;
-    // One voter in eight starts with an old release. No random number is drawn for this choice. A
+    // One voter in 24 starts with an old release. No random number is drawn for this choice. A
     // joining node is never old, because an old release might not be able to read the log.
-    boolean isOld = drawn % 8 == 0 && world.voters().contains(id);
+    boolean isOld = drawn % 24 == 0 && world.voters().contains(id);
     this.formats = isOld ? FormatVersion.FIRST : FormatVersion.NEWEST;
     this.tickMicros = NodeConfig.TICK_MICROS * (95 + random.nextInt(11)) / 100;
     boolean joins = world.config().has(FaultConfig.JOINS) && !world.voters().contains(id);
@@ -241,7 +241,11 @@ public final class SimulatedNode {
         && !lostDisk()
         && raft.awaitedTerms() == null
         && !raft.isShortOfRoom()
-        && trouble.hangsForMicros() == 0;
+        && !diskHangs();
+  }
+
+  public boolean diskHangs() {
+    return trouble.hangsForMicros() > 0;
   }
 
   public Address address() {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /// Follows the snapshots, repairs and value files of one [NodeRun], for the invariants and the
 /// coverage.
@@ -42,7 +43,8 @@ final class StorageChecks {
 
   private long valueBytes;
 
-  private List<HistoryBlock> blocks = List.of();
+  /// Null before the first turn.
+  private @Nullable List<HistoryBlock> blocks;
 
   StorageChecks(SimulatedNode node) {
     this.node = node;
@@ -110,13 +112,13 @@ final class StorageChecks {
   }
 
   private void countBlocks(List<HistoryBlock> now) {
-    if (!now.isEmpty() && !blocks.isEmpty() && !now.equals(blocks)) {
+    if (blocks != null && !now.equals(blocks)) {
       world
           .coverage()
-          .reach(Mark.BLOCK_SEALED, now.getLast().end() > blocks.getLast().end() ? 1 : 0);
+          .reach(Mark.BLOCK_SEALED, now.isEmpty() || blocks.contains(now.getLast()) ? 0 : 1);
       world
           .coverage()
-          .reach(Mark.BLOCK_DROPPED, now.getFirst().end() > blocks.getFirst().end() ? 1 : 0);
+          .reach(Mark.BLOCK_DROPPED, blocks.isEmpty() || now.contains(blocks.getFirst()) ? 0 : 1);
     }
     blocks = now;
   }
