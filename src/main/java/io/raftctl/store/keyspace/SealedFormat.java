@@ -12,6 +12,7 @@ import io.raftctl.store.request.KeyValue;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
@@ -46,18 +47,18 @@ final class SealedFormat {
   private final long first;
   private final BlockOutput out;
 
-  /// The keys at the end of the sealed history that no event of the history has written.
-  private final List<KeyValue> unchangedKeys;
+  // The keys at the end of the sealed history, by whether an event of the history has written them.
+  private final List<KeyValue> changedKeys = new ArrayList<>();
+  private final List<KeyValue> unchangedKeys = new ArrayList<>();
 
   SealedFormat(KeyHistory history, BlockOutput out) {
     this.history = history;
     this.sealed = history.sealed();
     this.first = history.first();
     this.out = out;
-    this.unchangedKeys =
-        sealed.keys().in(KeyRange.ALL).stream()
-            .filter(pair -> pair.modRevision() <= first)
-            .toList();
+    for (KeyValue pair : sealed.keys().in(KeyRange.ALL)) {
+      (pair.modRevision() > first ? changedKeys : unchangedKeys).add(pair);
+    }
   }
 
   void writeDescription() throws IOException {
@@ -68,12 +69,7 @@ final class SealedFormat {
     FieldFormat.write(sealed.blocks(), out, (block, _) -> block.write(first, out));
     FieldFormat.write(
         List.copyOf(history.full().headMap(sealed.end()).values()), out, SealedFormat::describe);
-    out.writeInt(sealed.keys().size() - unchangedKeys.size());
-    for (KeyValue pair : sealed.keys().in(KeyRange.ALL)) {
-      if (pair.modRevision() > first) {
-        FieldFormat.write(pair, out);
-      }
-    }
+    FieldFormat.write(changedKeys, out, FieldFormat::write);
     out.writeLong(unchangedKeys.size());
     out.writeFor(Audience.BOTH);
   }
