@@ -51,8 +51,9 @@ public final class LockHistory {
   ///   whether the lease may have ended early because a clock has jumped
   public static void holdsWithoutKey(Bytes key, Duration since, Duration ttl, boolean isForced) {
     Violation.unless(isForced, "holder: the lease of %s has ended before its holder stopped", key);
+    // The lease outlives a key that is taken away, so the holder may renew it before its next read.
     Violation.unless(
-        since.compareTo(ttl) <= 0,
+        since.compareTo(ttl.plus(ttl.dividedBy(3))) <= 0,
         "holder: %s was lost %d ms ago, and its holder with a lease of %d s goes on",
         key,
         since.toMillis(),

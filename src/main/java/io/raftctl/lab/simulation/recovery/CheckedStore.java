@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A client that lets time pass until each of its requests is done, and knows the values that it
@@ -257,8 +258,12 @@ final class CheckedStore {
     read.resultNow().pairs().forEach(pair -> found.put(pair.key(), pair.value()));
     Violation.unless(
         found.equals(expected),
-        "durability: node %s returns other values than were written",
-        member.id());
+        "durability: node %s returns other values than were written for %s",
+        member.id(),
+        Stream.concat(found.keySet().stream(), expected.keySet().stream())
+            .filter(key -> !Objects.equals(found.get(key), expected.get(key)))
+            .distinct()
+            .toList());
     return true;
   }
 

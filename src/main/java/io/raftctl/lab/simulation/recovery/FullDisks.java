@@ -28,6 +28,10 @@ public final class FullDisks {
   private static final int FREE_FILES = 24;
 
   private static final int KEPT_KEYS = 10;
+
+  /// The number of the first key that is deleted later. All these keys sort after the kept ones.
+  private static final int FILLER = 900_000;
+
   private static final int OVERWRITES = 120;
   private static final int CRASH_ONE_IN = 30;
   private static final int COMPACT_ONE_IN = 5;
@@ -66,7 +70,7 @@ public final class FullDisks {
     int keys = 0;
     // The kept keys are spread over the files, so that these have to be cleaned.
     while (store.putUnlessFull(
-        keys % KEPT_KEYS == 0 && keys < KEPT_KEYS * KEPT_KEYS ? keys / KEPT_KEYS : 9_000 + keys)) {
+        keys % KEPT_KEYS == 0 && keys < KEPT_KEYS * KEPT_KEYS ? keys / KEPT_KEYS : FILLER + keys)) {
       keys++;
     }
     Violation.unless(

@@ -366,7 +366,9 @@ public final class World {
   /// members: two nodes that move at the same time might never find each other.
   public boolean mayMove(SimulatedNode mover) {
     SortedMap<NodeId, String> recorded = safety.members().addresses();
+    // A node that was added again reports no address while its own log still has it removed.
     return mover.canWork()
+        && (config.membersStay() || safety.members().rejoinsOf(mover.id()) == 0)
         && recorded.containsKey(mover.id())
         && safety.members().members().stream()
             .allMatch(member -> node(member).address().toString().equals(recorded.get(member)));

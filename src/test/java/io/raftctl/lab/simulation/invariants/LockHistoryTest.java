@@ -50,10 +50,12 @@ class LockHistoryTest {
   }
 
   @Test
-  void holderOutlivesAForcedLossByTheTimeOfItsLeaseAtMost() {
-    LockHistory.holdsWithoutKey(OLDER.key(), TTL, TTL, true);
+  void holderOutlivesAForcedLossByOneRenewalAndItsLeaseAtMost() {
+    Duration longest = TTL.plus(TTL.dividedBy(3));
+    LockHistory.holdsWithoutKey(OLDER.key(), longest, TTL, true);
 
-    assertThatThrownBy(() -> LockHistory.holdsWithoutKey(OLDER.key(), TTL.plusMillis(1), TTL, true))
+    assertThatThrownBy(
+            () -> LockHistory.holdsWithoutKey(OLDER.key(), longest.plusMillis(1), TTL, true))
         .hasMessageStartingWith("holder:");
   }
 
