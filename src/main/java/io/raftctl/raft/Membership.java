@@ -60,6 +60,11 @@ final class Membership {
   private final Election election;
   private final Reads reads;
 
+  /// The configuration whose size [#nextBytesMax] has computed last, and that size.
+  private @Nullable Configuration measured;
+
+  private int measuredBytes;
+
   Membership(RaftState state, Election election, Reads reads) {
     this.state = state;
     this.election = election;
@@ -368,10 +373,16 @@ final class Membership {
   }
 
   /// An upper limit for the data of the next configuration: it may be the one that waits.
+  @SuppressWarnings("ReferenceEquality") // It is called in each turn.
   int nextBytesMax() {
+    if (measured != state.members()) {
+      measured = state.members();
+      measuredBytes = ConfigurationFormat.nextBytesMax(measured);
+    }
     Role.Changing changing = state.role instanceof Role.Leader leader ? leader.changing : null;
-    int now = ConfigurationFormat.nextBytesMax(state.members());
-    return changing == null ? now : Math.max(now, ConfigurationFormat.nextBytesMax(changing.next));
+    return changing == null
+        ? measuredBytes
+        : Math.max(measuredBytes, ConfigurationFormat.nextBytesMax(changing.next));
   }
 
   /// @return the id of the entry; null if the disk has no room for it

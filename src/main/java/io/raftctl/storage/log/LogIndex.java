@@ -139,10 +139,12 @@ final class LogIndex {
     while (first < points && indices[first] <= cut.last.index()) {
       first++;
     }
-    points -= first;
-    System.arraycopy(indices, first, indices, 0, points);
-    System.arraycopy(positions, first, positions, 0, points);
-    System.arraycopy(ordinals, first, ordinals, 0, points);
+    if (first > 0) { // Each sync repeats the last cut.
+      points -= first;
+      System.arraycopy(indices, first, indices, 0, points);
+      System.arraycopy(positions, first, positions, 0, points);
+      System.arraycopy(ordinals, first, ordinals, 0, points);
+    }
     broken |= points == 0;
     cuts.removeIf(earlier -> earlier.segment < cut.segment);
   }

@@ -69,10 +69,14 @@ final class ReferenceCodec {
   }
 
   private int formOf(Reference reference) {
-    if (!reference.isWhole()) {
-      return reference.equals(more(reference.count())) ? MORE : LONG;
+    if (reference.isWhole()) {
+      return lastWhole != null && reference.place().follows(lastWhole) ? NEXT : WHOLE;
     }
-    return reference.equals(next(reference.count(), reference.place().checksum())) ? NEXT : WHOLE;
+    boolean continues =
+        lastPartial != null
+            && reference.place().equals(lastPartial.place())
+            && reference.from() == lastPartial.from() + lastPartial.count();
+    return continues ? MORE : LONG;
   }
 
   /// Reads a reference after its first field.

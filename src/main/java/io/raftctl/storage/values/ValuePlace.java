@@ -38,8 +38,23 @@ public record ValuePlace(int file, int offset, int length, int checksum)
   }
 
   /// Whether this value begins where another one ends.
-  boolean follows(ValuePlace other) {
+  public boolean follows(ValuePlace other) {
     return file == other.file && offset == other.end();
+  }
+
+  /// Written out, because the generated method of a record takes long to compile.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ValuePlace it
+        && file == it.file
+        && offset == it.offset
+        && length == it.length
+        && checksum == it.checksum;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * file + offset;
   }
 
   @Override

@@ -69,8 +69,11 @@ final class KeyIndex {
   /// The position of a key. For a missing key it is negative, as in [Arrays#binarySearch].
   int find(Bytes key) {
     long head = head(key.shared(), prefixLength);
-    int low = 0;
-    int high = heads.length;
+    int low = countBelow(head >>> 1);
+    int high = low;
+    while (high < heads.length && heads[high] >>> 1 == head >>> 1) {
+      high++;
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
       int order =
@@ -88,16 +91,22 @@ final class KeyIndex {
     return -(side == 0 ? low : side < 0 ? 0 : heads.length) - 1;
   }
 
+  /// The number of heads below this one, all without their last bit. Unlike a binary search, it has
+  /// no branch that the processor could mispredict.
+  private int countBelow(long shortHead) {
+    int below = 0;
+    for (long each : heads) {
+      below += (int) (((each >>> 1) - shortHead) >>> 63);
+    }
+    return below;
+  }
+
   /// The last position whose key is not after this one, judged by the heads alone. So it may be
   /// wrong, but it reads no key, and has no branch that the processor could mispredict. Equal heads
   /// need a real search; they are common in the root, whose keys share no prefix.
   int guess(Bytes key) {
     long head = head(key.shared(), prefixLength) >>> 1;
-    int above = 0;
-    for (long each : heads) {
-      above += (int) ((head - (each >>> 1)) >>> 63);
-    }
-    int at = Math.max(0, heads.length - above - 1);
+    int at = Math.max(0, countBelow(head + 1) - 1);
     return at > 0 && (heads[at - 1] >>> 1) == head ? floor(key) : at;
   }
 
