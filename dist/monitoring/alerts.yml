@@ -37,6 +37,30 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is short of memory, or at its quota"
           description: Delete keys and compact, or give the nodes more memory (docs/operate/full-disk.md).
+      - alert: RaftctlDutyFails
+        expr: raftctl_duty_failing_seconds
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} fails at its duty {{ $labels.duty }}"
+          description: Run 'raftctl explain', which shows the error (docs/operate/health.md).
+      - alert: RaftctlDiskFillsUp
+        expr: >-
+          raftctl_disk_free_bytes < 512 * 1024 * 1024
+          or predict_linear(raftctl_disk_free_bytes[6h], 86400) < 0 and raftctl_disk_free_bytes offset 1h
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full, or will be full within a day"
+          description: Enlarge it, or delete keys and compact (docs/operate/capacity.md).
+      # The metric comes from the systemd collector of Prometheus's node exporter.
+      - alert: RaftctlBackupFails
+        expr: max_over_time(node_systemd_unit_state{name="raftctl-backup.service",state="failed"}[15m]) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup on {{ $labels.instance }} has failed"
+          description: Read 'journalctl -u raftctl-backup' (docs/operate/backup.md).
       - alert: RaftctlDiskFull
         expr: raftctl_disk_full == 1
         for: 30s

@@ -103,6 +103,37 @@ class MonitoringEndToEndTest {
   }
 
   @Test
+  void alertsNoticeAFillingDiskAFailedBackupAndAFailingDuty() throws Exception {
+    Files.copy(FILES.resolve("alerts.yml"), folder.resolve("alerts.yml"));
+    Files.writeString(
+        folder.resolve("test.yml"),
+        """
+        rule_files: [alerts.yml]
+        tests:
+          - promql_expr_test:
+              - expr: count by (instance) (ALERTS{alertstate="firing"})
+                eval_time: 2h
+                exp_samples:
+                  - {labels: '{instance="small"}', value: 1}
+                  - {labels: '{instance="filling"}', value: 1}
+                  - {labels: '{instance="failed"}', value: 1}
+                  - {labels: '{instance="stuck"}', value: 1}
+            input_series:
+              - {series: 'raftctl_disk_free_bytes{instance="small"}', values: 4e8x120}
+              - {series: 'raftctl_disk_free_bytes{instance="filling"}', values: 9e9-1e7x120}
+              - {series: 'raftctl_disk_free_bytes{instance="steady"}', values: 9e9-1e5x120}
+              - {series: 'raftctl_duty_failing_seconds{instance="stuck"}', values: 0+60x120}
+              - series: node_systemd_unit_state{instance="failed",%1$s}
+                values: 0x100 1x20
+              - series: node_systemd_unit_state{instance="mended",%1$s}
+                values: 1x60 0x60
+        """
+            .formatted("name=\"raftctl-backup.service\",state=\"failed\""));
+    String promtool = Programs.of("prometheus", "promtool").toString();
+    Order.of(folder, promtool, "test", "rules", "test.yml").run().assertExit(0);
+  }
+
+  @Test
   void alertsFireAndEachPanelHasData() throws Exception {
     try (EtcdMembers members = new EtcdMembers(folder, "http")) {
       members.javaOptions += " -Xmx128m";

@@ -111,6 +111,7 @@ class PackagesEndToEndTest {
   void debianPackageIsInstalledRemovedAndPurged() throws Exception {
     BareRoot root =
         bareRoot(
+            "/usr/bin/chown",
             "/usr/bin/getent",
             "/usr/bin/install",
             "/usr/bin/rm",
@@ -138,6 +139,12 @@ class PackagesEndToEndTest {
     Files.createDirectories(key.getParent());
     Files.createFile(key);
 
+    Path backups = Files.createDirectory(root.inside("/var/lib/raftctl-backups"));
+    List<Path> kept = List.of(backups, Files.createFile(backups.resolve("backup.snap")));
+    for (Path file : kept) {
+      Files.setAttribute(file, "unix:uid", Files.getAttribute(data.getParent(), "unix:uid"));
+    }
+
     dpkg("--remove", "raftctl");
     assertThat(root.inside("/usr/lib/raftctl")).doesNotExist();
     assertThat(data).exists();
@@ -151,6 +158,9 @@ class PackagesEndToEndTest {
     assertThat(enabled).doesNotExist();
     assertThat(key.getParent()).doesNotExist();
     assertThat(root.inside("/etc/passwd")).isEmptyFile();
+    for (Path file : kept) {
+      assertThat(Files.getAttribute(file, "unix:uid")).as("the owner of %s", file).isEqualTo(0);
+    }
   }
 
   /// The host's dpkg works on the bare root. Its database is empty, so that it knows no
