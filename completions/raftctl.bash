@@ -3493,7 +3493,7 @@ function _picocli_raftctl_snapshot() {
       return $?
       ;;
   esac
-  local ACTION_pos_param_args=("save" "restore" "verify" "ls") # 0-0 values
+  local ACTION_pos_param_args=("save" "restore" "verify" "ls" "take") # 0-0 values
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )

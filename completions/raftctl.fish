@@ -638,7 +638,7 @@ complete -c raftctl -n '__raftctl_runs snapshot' -l tls-key -r -F -d 'Private ke
 complete -c raftctl -n '__raftctl_runs snapshot' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l user -x -d 'Log in as this user.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
-complete -c raftctl -n '__raftctl_runs snapshot' -a 'save restore verify ls'
+complete -c raftctl -n '__raftctl_runs snapshot' -a 'save restore verify ls take'
 complete -c raftctl -n '__raftctl_runs snapshot' -F
 
 complete -c raftctl -n __fish_use_subcommand -a recover -d 'Recover from a lost quorum or a mistake, using one node'\''s data'

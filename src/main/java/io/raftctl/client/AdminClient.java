@@ -8,6 +8,7 @@ import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.TokenList;
@@ -282,6 +283,15 @@ public final class AdminClient {
         endpoints()
             .node(locate(node, deadline), deadline)
             .read("/v1/log-level", JsonData.of("level", level), json -> json.getString("level"));
+  }
+
+  /// Makes a node store a snapshot of everything that is committed, and returns its last index.
+  public long storeSnapshot(String node) {
+    Deadline deadline = cluster.deadline();
+    JsonObject request = JsonData.of("timeoutMillis", Math.max(1, deadline.remaining().toMillis()));
+    return endpoints()
+        .node(locate(node, deadline), deadline)
+        .read("/v1/snapshot", request, json -> Json.number(json, "index"));
   }
 
   /// A node that has answered.

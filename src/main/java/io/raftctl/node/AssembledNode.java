@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.node.program.ProgramCalls;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /// The parts of a node, wired once for production and for the simulator: inbox, core, log, state
 /// machine, values and snapshots.
@@ -119,7 +119,8 @@ public final class AssembledNode {
             executors.loading(),
             transport,
             inbox::put,
-            listener.log());
+            listener.log(),
+            node.duties());
     ValueStore values = new ValueStore(storage.snapshots().values(), setup.values(), ofValues);
     NodeStorage.Recovered applied = storage.recover(sessions, values);
     return new NodeLoop(
@@ -140,13 +141,13 @@ public final class AssembledNode {
             node.counters()),
         transport,
         node.pending(),
-        applier(applied, setup.replies(), executors),
+        applier(applied, setup, executors),
         new Snapshots(setup.core().id(), storage, sessions, values, ofSnapshots),
         guard(setup.memory().apply(sessions)));
   }
 
-  private Applier applier(
-      NodeStorage.Recovered applied, @Nullable ReplyGate replies, NodeExecutors executors) {
+  private Applier applier(NodeStorage.Recovered applied, NodeSetup setup, NodeExecutors executors) {
+    ReplyGate replies = setup.replies();
     return replies == null
         ? new InlineApplier(sessions, node.pending(), applied)
         : new AsyncApplier(
@@ -157,7 +158,9 @@ public final class AssembledNode {
             executors.wakeApplier(),
             executors.wakeLoop(),
             inbox::put,
-            replies);
+            replies,
+            new ProgramCalls(
+                replies.ticksMax(), setup.tick(), sessions::endProgram, node.duties()));
   }
 
   private MemoryGuard guard(Memory memory) {
@@ -223,7 +226,7 @@ public final class AssembledNode {
     listener.arrived(arrived);
     listener.turnBegins(inputs);
     long begunNanos = clock.steadyNanos();
-    turnBegunNanos = begunNanos;
+    turnBegunNanos = node.counters().pauses().runningNanos();
     hasMore = loop.turn(inputs);
     turnBegunNanos = 0;
     mayReadLog = loop.raft().mayReadLog();
@@ -262,9 +265,8 @@ public final class AssembledNode {
 
   private Duration blockedFor() {
     long begun = turnBegunNanos;
-    return Duration.ofNanos(
-        Math.max(
-            begun == 0 ? 0 : clock.steadyNanos() - begun, node.counters().syncRunsFor().toNanos()));
+    long turnNanos = begun == 0 ? 0 : node.counters().pauses().runningNanos() - begun;
+    return Duration.ofNanos(Math.max(turnNanos, node.counters().syncRunsFor().toNanos()));
   }
 
   private NodeStatus takeStatus() {

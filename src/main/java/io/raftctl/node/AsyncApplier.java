@@ -1,6 +1,8 @@
 package io.raftctl.node;
 
 import io.raftctl.node.NodeRequest.Query;
+import io.raftctl.node.program.ProgramCalls;
+import io.raftctl.node.program.StateDigests;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.snapshot.AppliedState;
@@ -12,6 +14,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.MachineLostException;
+import io.raftctl.statemachine.NoStateException;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.LogStore;
 import java.util.ArrayDeque;
@@ -43,6 +46,8 @@ public final class AsyncApplier implements Applier {
   /// The time limit for committing a [ReplyMark]: none while this node leads.
   private static final long MARK_TICKS_MAX = Long.MAX_VALUE / 2;
 
+  private static final long NO_READ = -1;
+
   private final SessionMachine machine;
   private final LogStore log;
   private final PendingRequests pending;
@@ -50,6 +55,8 @@ public final class AsyncApplier implements Applier {
   private final Runnable resultsCame;
   private final Consumer<Input> toCore;
   private final ReplyGate replies;
+  private final ProgramCalls calls;
+  private final StateDigests digests;
 
   /// Whether all members know the format of a [ReplyMark].
   private boolean marksReplies;
@@ -79,6 +86,11 @@ public final class AsyncApplier implements Applier {
   /// The last entry whose result was sent to the loop.
   private long reported;
 
+  /// The ticket of the last read that the machine was asked, and that of one that has ended it.
+  private long askedRead = NO_READ;
+
+  private long fatalRead = NO_READ;
+
   // Owned by the loop.
   private EntryId applied;
   private long ledTerm;
@@ -96,7 +108,8 @@ public final class AsyncApplier implements Applier {
       Runnable workCame,
       Runnable resultsCame,
       Consumer<Input> toCore,
-      ReplyGate replies) {
+      ReplyGate replies,
+      ProgramCalls calls) {
     this.machine = machine;
     this.log = log;
     this.pending = pending;
@@ -104,6 +117,8 @@ public final class AsyncApplier implements Applier {
     this.resultsCame = resultsCame;
     this.toCore = toCore;
     this.replies = replies;
+    this.calls = calls;
+    this.digests = new StateDigests(calls::now);
     machine.replyRule(replies::reply);
     this.applier = new InlineApplier(machine, new Results(), recovered);
     this.applied = recovered.last();
@@ -114,6 +129,11 @@ public final class AsyncApplier implements Applier {
       continueAfter(base);
       replies.restored(applied.index());
     }
+    machine.runCallsBy(calls);
+  }
+
+  public StateDigests digests() {
+    return digests;
   }
 
   @Override
@@ -135,6 +155,7 @@ public final class AsyncApplier implements Applier {
   @Override
   public void apply(List<Entry> newlyCommitted) {
     collect();
+    calls.turn(pending.ticks());
     replies.turn(ledTerm, marksReplies, pending.ticks(), newlyCommitted);
     pending.waitFor(replies.unanswered());
     ReplyMark due = replies.due();
@@ -227,7 +248,11 @@ public final class AsyncApplier implements Applier {
     try {
       return install() || work();
     } catch (MachineLostException e) {
+      endFailedRequests();
       startOver();
+      return true;
+    } catch (NoStateException e) {
+      answerTakers(null);
       return true;
     } catch (ReplyGate.UnsettledException e) {
       return false;
@@ -281,15 +306,20 @@ public final class AsyncApplier implements Applier {
       return true;
     }
     boolean idle = batch.isEmpty() && !readLog(target);
+    machine.awaitReady();
     if (stateWanted && (idle || applier.applied().index() >= earliestState)) {
       giveState();
+      return true;
+    }
+    long index = applier.applied().index();
+    if (machine.savable() && index >= reported && digests.isDue(index, idle)) {
+      digests.take(index, machine::machineState);
       return true;
     }
     if (idle) {
       machine.idle();
       return false;
     }
-    machine.awaitReady();
     applyNext();
     return true;
   }
@@ -308,6 +338,10 @@ public final class AsyncApplier implements Applier {
     if (now != null) {
       base = now;
     }
+    answerTakers(now);
+  }
+
+  private void answerTakers(@Nullable AppliedState now) {
     List<Consumer<@Nullable AppliedState>> waiting = new ArrayList<>();
     synchronized (this) {
       waiting.addAll(takers);
@@ -333,6 +367,24 @@ public final class AsyncApplier implements Applier {
       // The core commits the entry again once it is repaired.
       toCore.accept(new Input.Unreadable(e.entry(), true));
       return false;
+    }
+  }
+
+  /// The request that has ended the machine is not repeated, because it would end it again. The
+  /// requests for the state do not wait for a machine that cannot start either.
+  private void endFailedRequests() {
+    ProgramCalls.Failure failure = calls.takeFailure();
+    if (failure == null) {
+      return;
+    }
+    switch (failure.kind()) {
+      case START, SNAPSHOT -> answerTakers(null);
+      case QUERY -> {
+        fatalRead = askedRead;
+        String why = "the program has failed at this query: " + failure.reason();
+        new Results().settle(askedRead, new Answer.Denied(why, "correct the program or the query"));
+      }
+      case COMMAND -> {} // The ReplyGate decides whether it is skipped.
     }
   }
 
@@ -365,6 +417,8 @@ public final class AsyncApplier implements Applier {
         return; // A replay: the result was sent before.
       }
       reported = entry.index();
+      calls.advanced();
+      digests.advanced();
       send(
           () -> {
             applied = entry.id();
@@ -385,7 +439,8 @@ public final class AsyncApplier implements Applier {
 
     @Override
     public @Nullable Query query(long ticket) {
-      return pending.query(ticket);
+      askedRead = ticket;
+      return ticket == fatalRead ? null : pending.query(ticket);
     }
 
     @Override

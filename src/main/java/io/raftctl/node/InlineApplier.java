@@ -278,7 +278,7 @@ public final class InlineApplier implements Applier {
       if (query != null) {
         pending.settle(ticket, answer(query));
       }
-      // Removed last: if the machine dies during the answer, the read is repeated.
+      // Removed last: the read is repeated if the machine turns out to have ended before it.
       waiting.removeFirst();
     }
   }

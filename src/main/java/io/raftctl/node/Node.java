@@ -1,5 +1,8 @@
 package io.raftctl.node;
 
+import io.raftctl.api.health.DutyReport;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.program.StateDigests;
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.SnapshotSaver;
@@ -64,6 +67,7 @@ public class Node {
 
   private final PendingRequests pending = new PendingRequests();
   private final NodeCounters counters;
+  private final Duties duties;
   private final CatchUp catchUp =
       new CatchUp(pending, input -> parts().put.accept(input), this::advance);
   private final AtomicReference<Lifecycle> lifecycle = new AtomicReference<>(Lifecycle.START);
@@ -82,6 +86,11 @@ public class Node {
     this.clock = clock;
     this.counters = new NodeCounters(clock);
     this.copy = copy;
+    this.duties = new Duties(clock);
+    duties.add(counters.pauses()::report);
+    duties.add(() -> counters.progress().appending(blockedFor()));
+    duties.add(counters.progress()::committing);
+    duties.add(counters.progress()::applying);
   }
 
   public PendingRequests pending() {
@@ -377,6 +386,33 @@ public class Node {
   /// The reason why the node has stopped, or null while it runs.
   public @Nullable String halted() {
     return halted.get();
+  }
+
+  public Duties duties() {
+    return duties;
+  }
+
+  /// The duty because of which the node is not ready, although it serves. A program may take long
+  /// for a command on all nodes at once, so that is no reason.
+  public Optional<DutyReport> obstacle() {
+    return duties.reports().stream()
+        .filter(
+            report ->
+                switch (report.duty()) {
+                  case APPEND, FOLLOW -> true;
+                  case APPLY -> stateDigests() == null;
+                  case RUN_PROGRAM -> report.fails();
+                  default -> false;
+                })
+        .findFirst();
+  }
+
+  /// Null until the node has begun, and for the built-in store.
+  public @Nullable StateDigests stateDigests() {
+    Parts started = parts;
+    return started != null && started.loop.applier() instanceof AsyncApplier applier
+        ? applier.digests()
+        : null;
   }
 
   public NodeCounters counters() {

@@ -1,6 +1,7 @@
 package io.raftctl.node;
 
 import io.raftctl.api.Latencies;
+import io.raftctl.node.duties.Pauses;
 import io.raftctl.node.space.Memory;
 import io.raftctl.node.time.NodeClock;
 import java.time.Duration;
@@ -45,10 +46,10 @@ public final class NodeCounters {
 
   private final AtomicLong slowestRecentSyncNanos = new AtomicLong();
 
-  private final NodeClock clock;
+  private final Pauses pauses;
 
   NodeCounters(NodeClock clock) {
-    this.clock = clock;
+    this.pauses = new Pauses(clock);
     this.progress = new ProgressMonitor(clock);
   }
 
@@ -92,10 +93,15 @@ public final class NodeCounters {
     return progress;
   }
 
-  /// The time that the current sync has taken so far, with its write.
+  public Pauses pauses() {
+    return pauses;
+  }
+
+  /// The time that the current sync has taken so far, with its write. The times of syncs leave out
+  /// the pauses of the whole process.
   public Duration syncRunsFor() {
     long begun = syncBegunNanos;
-    return Duration.ofNanos(begun == 0 ? 0 : clock.steadyNanos() - begun);
+    return Duration.ofNanos(begun == 0 ? 0 : pauses.runningNanos() - begun);
   }
 
   /// The longest sync that has ended since the last call.
@@ -104,11 +110,11 @@ public final class NodeCounters {
   }
 
   void syncBegins() {
-    syncBegunNanos = clock.steadyNanos();
+    syncBegunNanos = pauses.runningNanos();
   }
 
   void synced() {
-    long nanos = clock.steadyNanos() - syncBegunNanos;
+    long nanos = Math.max(0, pauses.runningNanos() - syncBegunNanos);
     syncBegunNanos = 0;
     slowestRecentSyncNanos.accumulateAndGet(nanos, Math::max);
     syncs.add(nanos);

@@ -193,6 +193,9 @@ public final class NodeLoop {
     if (effects.snapshots().compactTo() > 0) {
       store.compact(effects.snapshots().compactTo());
     }
+    if (!effects.committed().isEmpty()) {
+      snapshots.advanced();
+    }
     snapshots.carryOut(effects.snapshots());
     snapshots
         .saver()

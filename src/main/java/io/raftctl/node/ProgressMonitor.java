@@ -1,5 +1,7 @@
 package io.raftctl.node;
 
+import io.raftctl.api.health.Duty;
+import io.raftctl.api.health.DutyReport;
 import io.raftctl.api.health.Measurements;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.NodeId;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +35,51 @@ public final class ProgressMonitor {
 
   private static final long SYNC_WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /// @param stalledMillis 0 unless it has stalled
-  /// @param lagsSinceNanos the start of the time in which it has answered and lacked entries
-  public record Follower(long lag, boolean isSilent, long stalledMillis, long lagsSinceNanos) {}
+  /// Measures how long a follower takes to store entries that are committed already.
+  private final class Follower {
+    private Measurements.Replication measured = Measurements.Replication.NONE;
+
+    /// The start of the time in which it has answered and lacked entries.
+    private long lagsSinceNanos;
+
+    /// The commit index at `targetNanos`. It moves on when the follower has reached it.
+    private long target;
+
+    private long targetNanos;
+
+    /// The time of the first target that it has reached late. It is behind until it reaches one in
+    /// time.
+    private @Nullable Long behindSinceNanos;
+
+    Follower(long now) {
+      lagsSinceNanos = now;
+      targetNanos = now;
+    }
+
+    void update(Progress.Summary state, Raft raft, long now) {
+      long stored = raft.last().index() - state.lag();
+      boolean isLate = now - targetNanos >= Math.max(STALL.toNanos(), electionTimeout.toNanos());
+      if (state.isSilent() || stored >= raft.commitIndex() || (stored >= target && !isLate)) {
+        behindSinceNanos = null;
+      } else if (isLate && behindSinceNanos == null) {
+        behindSinceNanos = targetNanos;
+      }
+      if (state.isSilent() || stored >= target) {
+        target = raft.commitIndex();
+        targetNanos = now;
+      }
+      if (state.lag() == 0 || state.isSilent()) {
+        lagsSinceNanos = now;
+      }
+      long waited = Math.min(now - lagsSinceNanos, state.stalledTicks() * tick.toNanos());
+      measured =
+          new Measurements.Replication(
+              state.lag(),
+              state.isSilent(),
+              stalledMillis(waited),
+              behindSinceNanos == null ? 0 : (now - behindSinceNanos) / 1_000_000);
+    }
+  }
 
   /// An index that should reach another one.
   private static final class Advance {
@@ -59,7 +104,7 @@ public final class ProgressMonitor {
   private final Advance commit = new Advance();
   private final Advance apply = new Advance();
   private final Deque<Long> leaderChanges = new ArrayDeque<>();
-  private Map<NodeId, Follower> followers = Map.of();
+  private final Map<NodeId, Follower> followers = new TreeMap<>();
   private Duration tick = Duration.ZERO;
   private Duration electionTimeout = Duration.ZERO;
   private long sampledNanos;
@@ -93,18 +138,12 @@ public final class ProgressMonitor {
     }
     if (now - sampledNanos > SAMPLE_NANOS) {
       sampledNanos = now;
-      Map<NodeId, Follower> next = new TreeMap<>();
-      raft.replication()
-          .forEach((peer, state) -> next.put(peer, follower(followers.get(peer), state, now)));
-      followers = next;
+      Map<NodeId, Progress.Summary> peers = raft.replication();
+      followers.keySet().retainAll(peers.keySet());
+      peers.forEach(
+          (peer, state) ->
+              followers.computeIfAbsent(peer, _ -> new Follower(now)).update(state, raft, now));
     }
-  }
-
-  private Follower follower(@Nullable Follower before, Progress.Summary state, long now) {
-    long since =
-        before == null || state.lag() == 0 || state.isSilent() ? now : before.lagsSinceNanos;
-    long waited = Math.min(now - since, state.stalledTicks() * tick.toNanos());
-    return new Follower(state.lag(), state.isSilent(), stalledMillis(waited), since);
   }
 
   synchronized void synced(long nanos) {
@@ -117,12 +156,31 @@ public final class ProgressMonitor {
   }
 
   /// The followers of a moment ago; empty if this node does not lead.
-  public synchronized Map<NodeId, Follower> followers() {
-    return followers;
+  public synchronized Map<NodeId, Measurements.Replication> followers() {
+    Map<NodeId, Measurements.Replication> measured = new TreeMap<>();
+    followers.forEach((peer, follower) -> measured.put(peer, follower.measured));
+    return measured;
   }
 
   /// @param blockedFor see [Node#blockedFor]
-  public synchronized Measurements.Progress measure(Duration blockedFor) {
+  synchronized Optional<DutyReport> appending(Duration blockedFor) {
+    return ifStalled(Duty.APPEND, blockedFor.toNanos());
+  }
+
+  synchronized Optional<DutyReport> committing() {
+    return ifStalled(Duty.COMMIT, commit.waitedNanos(clock.steadyNanos()));
+  }
+
+  synchronized Optional<DutyReport> applying() {
+    return ifStalled(Duty.APPLY, apply.waitedNanos(clock.steadyNanos()));
+  }
+
+  private Optional<DutyReport> ifStalled(Duty duty, long waitedNanos) {
+    long millis = stalledMillis(waitedNanos);
+    return millis == 0 ? Optional.empty() : Optional.of(new DutyReport(duty, millis, ""));
+  }
+
+  public synchronized Measurements.Progress measure(long retransmittedPercent) {
     long now = clock.steadyNanos();
     forgetOldChanges(now);
     long slowNanos =
@@ -130,12 +188,10 @@ public final class ProgressMonitor {
             slowSyncsInARow >= SLOW_SYNCS_MIN ? lastSyncNanos : 0,
             now - longSyncEndNanos < SYNC_WINDOW_NANOS ? longSyncNanos : 0);
     return new Measurements.Progress(
-        stalledMillis(commit.waitedNanos(now)),
-        stalledMillis(apply.waitedNanos(now)),
-        stalledMillis(blockedFor.toNanos()),
         slowNanos / 1_000_000,
         leaderChanges.size(),
-        electionTimeout.toMillis());
+        electionTimeout.toMillis(),
+        retransmittedPercent);
   }
 
   private void forgetOldChanges(long now) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /// Runs an [AssembledNode] on real threads. It makes no decisions, because the simulator does not
@@ -112,8 +113,15 @@ public final class RunningNode implements AutoCloseable {
     assembled.begin();
     assembled.startTicksAt(node.clock().nanos());
     threads.start();
+    Thread.ofPlatform().name("pauses").daemon().start(this::measurePauses);
     if (machine instanceof ExternalMachine) {
       applying.start(assembled::stepApplier);
+    }
+  }
+
+  private void measurePauses() {
+    while (node.halted() == null) {
+      LockSupport.parkNanos(node.counters().pauses().woke());
     }
   }
 

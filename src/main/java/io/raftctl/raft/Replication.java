@@ -68,14 +68,17 @@ final class Replication {
   void replicate(Role.Leader leader) {
     RaftConfig.Limits limits = state.config.limits();
     long last = lastToSend();
+    // A peer with an empty log begins with a snapshot, even if the disk still has the entries. The
+    // state machine may have been upgraded since they were applied.
+    long first = Math.max(state.log.firstIndex(), state.snapshots.isEmpty() ? 1 : 2);
     for (Map.Entry<NodeId, Progress> peer : leader.peers.entrySet()) {
       Progress progress = peer.getValue();
-      if (progress.needsSnapshot(state.log.firstIndex())) {
+      if (progress.needsSnapshot(first)) {
         snapshots.send(peer.getKey(), progress);
       } else {
         progress.endTransfer();
       }
-      boolean readable = progress.nextIndex() >= state.log.firstIndex();
+      boolean readable = progress.nextIndex() >= first;
       while (readable
           && progress.nextIndex() <= last
           && progress.maySend(limits.inflightBytesMax())) {

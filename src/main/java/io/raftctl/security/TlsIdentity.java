@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -60,12 +61,16 @@ public final class TlsIdentity {
       List<X509Certificate> authorities,
       List<FileTime> times) {}
 
+  private record Observer(Runnable loaded, Consumer<String> failed) {}
+
   private final TlsFiles files;
   private final Consumer<String> log;
   private final X509ExtendedKeyManager keys = new OwnKeys(this);
   private final TrustedAuthorities trust = new TrustedAuthorities(this);
   private final SSLContext context;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final List<Observer> observers = new CopyOnWriteArrayList<>();
+  private volatile Function<X509Certificate, @Nullable String> objection = _ -> null;
   private volatile Content content;
   private volatile Content previous;
   private List<FileTime> refused = List.of(); // Used by the thread that looks at the files.
@@ -164,10 +169,16 @@ public final class TlsIdentity {
     List<FileTime> times = List.of();
     try {
       times = times();
-      if (times.equals(content.times) || times.equals(refused)) {
+      if (times.equals(refused.isEmpty() ? content.times : refused)) {
         return;
       }
       Content next = read(content.version + 1);
+      String wrong = next.chain.isEmpty() ? null : objection.apply(next.chain.getFirst());
+      if (wrong != null) {
+        throw new IOException("%s is not for this node: %s".formatted(files.certificate(), wrong));
+      }
+      refused = List.of();
+      observers.forEach(it -> it.loaded.run());
       previous = content;
       content = next;
       forgetSessions();
@@ -178,7 +189,20 @@ public final class TlsIdentity {
     } catch (IOException e) {
       refused = times;
       log.accept("keeps using the old certificates: " + e.getMessage());
+      observers.forEach(it -> it.failed.accept(String.valueOf(e.getMessage())));
     }
+  }
+
+  /// @param objection says why a new certificate must not replace the current one, or gives null
+  public void refuseReplacements(Function<X509Certificate, @Nullable String> objection) {
+    this.objection = objection;
+  }
+
+  /// Reports each later attempt to load changed files.
+  ///
+  /// @param failed gets the reason
+  public void onReload(Runnable loaded, Consumer<String> failed) {
+    observers.add(new Observer(loaded, failed));
   }
 
   /// Calls the listener each time that the trusted authorities have changed, for as long as this

@@ -3,11 +3,11 @@ package io.raftctl.server;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcMethods;
 import io.raftctl.server.connection.GuardedService;
+import io.raftctl.server.connection.ListeningChannel;
 import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
@@ -62,7 +62,7 @@ final class ClientPort implements AutoCloseable {
             .install(NettyServerBuilder.forAddress(Channels.resolve(address)))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
-            .channelType(NioServerSocketChannel.class)
+            .channelFactory(() -> new ListeningChannel(all))
             .directExecutor() // No service blocks.
             .handshakeTimeout(handshakeMax.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)

@@ -1,7 +1,11 @@
 package io.raftctl.server;
 
+import io.raftctl.api.health.Duty;
 import io.raftctl.api.health.Measurements;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.duties.DutyState;
 import io.raftctl.security.CertificateUse;
+import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.transport.grpc.IoThread;
 import java.security.cert.X509Certificate;
@@ -24,6 +28,7 @@ public final class NodeCertificates {
   private static final Duration CHECKS = Duration.ofMinutes(1);
   private static final Duration REPETITIONS = Duration.ofDays(1);
 
+  private final String id;
   private final @Nullable NodeTls tls;
   private final List<TlsIdentity> all;
 
@@ -32,6 +37,7 @@ public final class NodeCertificates {
   private Instant loggedAt = Instant.EPOCH;
 
   NodeCertificates(NodeSettings settings) {
+    this.id = settings.id().value();
     this.tls = settings.tls();
     Stream<TlsIdentity> ofPeers =
         tls == null ? Stream.empty() : Stream.of(tls.identity(), tls.outgoing());
@@ -60,6 +66,25 @@ public final class NodeCertificates {
                 new Measurements.Certificate(
                     it.getKey(), it.getValue().getNotAfter().toInstant().toEpochMilli()))
         .toList();
+  }
+
+  /// Keeps the node from loading the certificate of another node, with which its peers would refuse
+  /// it, and reports all files that it cannot load.
+  void guard(Duties duties) {
+    if (tls != null) {
+      tls.outgoing().refuseReplacements(this::otherHolder);
+    }
+    for (TlsIdentity identity : all) {
+      DutyState loading = duties.add(Duty.LOAD_CERTIFICATES);
+      identity.onReload(loading::succeeded, loading::failed);
+    }
+  }
+
+  /// A certificate that names only hosts may be right by an address that this node does not know.
+  private @Nullable String otherHolder(X509Certificate certificate) {
+    CertifiedName holder = CertifiedName.of(certificate);
+    boolean namesSomebody = !holder.nodes().isEmpty() || !holder.clients().isEmpty();
+    return namesSomebody && !holder.nodes().contains(id) ? "it is that of " + holder : null;
   }
 
   /// Checks the certificates now, and again until the thread is closed.

@@ -12,6 +12,7 @@ import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.events.NodeFeed;
+import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.members.Configuration;
@@ -40,6 +41,7 @@ import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.system.TcpRetransmissions;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -76,6 +78,9 @@ public final class NodeServer implements AutoCloseable {
 
   /// The same for a node that knows no leader by then. Its requests would only time out.
   private static final Duration LEADERLESS_FINISH_MAX = Duration.ofSeconds(2);
+
+  /// The longest time for which a stopping node waits for the snapshot of its program.
+  private static final Duration LAST_SNAPSHOT_MAX = Duration.ofSeconds(10);
 
   private final NodeSettings settings;
   private final Pages pages;
@@ -222,6 +227,7 @@ public final class NodeServer implements AutoCloseable {
     Budget budget = new Budget(Runtime.getRuntime().maxMemory());
     Connections connections =
         new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
+    new ConnectionLimit(connections, node.duties(), new VirtualThreads(node, io)).start();
     HttpPort operatorPort =
         bindPorts(served, admin, page, peerService(faults, traffic), connections);
     // Not earlier: if this node is started twice, the second process finds its ports in use, and
@@ -254,6 +260,7 @@ public final class NodeServer implements AutoCloseable {
       taken.push(new ProgramHealthCheck(served, program, admin, log::warn).start());
     }
     peering.start(admin, listening);
+    taken.push(this::saveProgramState);
     taken.push(() -> finishRequests(connections));
     taken.push(this::handOver);
     operatorPort.start();
@@ -269,11 +276,16 @@ public final class NodeServer implements AutoCloseable {
       Connections connections) {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log::warn);
+    certificates.guard(node.duties());
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     HealthService health =
         new HealthService(
-            served, admin::health, settings.etcd().quotaBytes(), certificates::expiries);
+            served,
+            admin::health,
+            settings.etcd().quotaBytes(),
+            new TcpRetransmissions()::percent,
+            certificates::expiries);
     NodeServices layer =
         new NodeServices(served, settings.etcd(), scheme, admin, health, peering, io, log);
     if (settings.etcd().isOfEtcdCommand()) {
@@ -462,6 +474,19 @@ public final class NodeServer implements AutoCloseable {
     await(finished, LEADERLESS_FINISH_MAX.plus(settings.messageDelay().multipliedBy(4)));
     if (node.status().leader() != null) {
       await(finished, FINISH_MAX.minus(LEADERLESS_FINISH_MAX));
+    }
+  }
+
+  /// The next start may be that of a new version of the program, which must not get the commands
+  /// that this one has answered.
+  private void saveProgramState() {
+    SnapshotSaver saver = node.saver();
+    if (program != null && program.savable() && saver != null) {
+      CompletableFuture<Boolean> isSaved = saver.save().handle((_, failure) -> failure == null);
+      await(CompletableFuture.anyOf(isSaved, halted), LAST_SNAPSHOT_MAX);
+      if (!isSaved.getNow(false)) {
+        log.warn("stops without a new snapshot, so the program gets its last commands again");
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.raftctl.api.NodeLog;
+import io.raftctl.node.Node;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.AuthMethods;
 import io.raftctl.server.etcd.ElectionMethods;
@@ -32,6 +33,7 @@ import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.peers.Peering;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.store.LargeDeletions;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
 import java.nio.file.Path;
@@ -39,7 +41,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +75,7 @@ public final class NodeServices implements AutoCloseable {
       Peering peering,
       IoThread io,
       NodeLog log) {
-    this.reports = new RequestReports(log);
+    this.reports = new RequestReports(log, revision -> indexOfDeletion(served, revision));
     this.log = log;
     this.background = new VirtualThreads(served.node(), io);
     this.attributes = new KnownAttributes(served, peers, scheme);
@@ -161,5 +166,15 @@ public final class NodeServices implements AutoCloseable {
   public void close() {
 
     channels.close();
+  }
+
+  /// A follower may get the leader's reply before it has applied the entry, so this waits briefly.
+  private static OptionalLong indexOfDeletion(ServedNode served, long revision) {
+    LargeDeletions deletions = Objects.requireNonNull(served.store()).largeDeletions();
+    Node node = served.node();
+    node.when(_ -> deletions.indexOf(revision).isPresent())
+        .completeOnTimeout(node.status(), 3, TimeUnit.SECONDS)
+        .join();
+    return deletions.indexOf(revision);
   }
 }

@@ -1,5 +1,7 @@
 package io.raftctl.server;
 
+import io.raftctl.api.health.Duty;
+import io.raftctl.node.duties.DutyState;
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerAdmin;
@@ -7,10 +9,13 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the program that is the state machine of this node. It reports a program that does not
-/// answer, and compares its replies with those of the leader's program.
+/// answer, and compares its replies and states with those of the leader's program.
 ///
 /// A follower asks the leader four times a second for new replies, at eight bytes an entry. Each
 /// program is thus compared with the leader's, and two programs that agree with the leader's agree
@@ -22,9 +27,15 @@ final class ProgramHealthCheck {
   private final ExecMachine program;
   private final PeerAdmin peers;
   private final Consumer<String> log;
+  private final DutyState agreement;
 
   /// The last index whose reply was compared. Owned by the thread of this class.
   private long compared;
+
+  /// The same for the states, and the result of that comparison: empty if they were equal.
+  private long comparedState;
+
+  private String stateDifference = "";
 
   ProgramHealthCheck(
       ServedNode served, ExecMachine program, PeerAdmin peers, Consumer<String> log) {
@@ -32,6 +43,7 @@ final class ProgramHealthCheck {
     this.program = program;
     this.peers = peers;
     this.log = log;
+    this.agreement = served.node().duties().add(Duty.AGREE);
   }
 
   /// @return the action that ends the checks
@@ -42,15 +54,24 @@ final class ProgramHealthCheck {
   private void check() {
     program.health().reportSilence(log);
     NodeId leader = served.node().status().leader();
-    if (leader != null && !leader.equals(served.id()) && !program.health().differs()) {
+    if (leader != null && !leader.equals(served.id()) && program.health().difference().isEmpty()) {
       compareWith(leader);
+    }
+    String ofReplies = program.health().difference();
+    if (ofReplies.isEmpty() && stateDifference.isEmpty()) {
+      agreement.succeeded();
+    } else {
+      agreement.failed(ofReplies.isEmpty() ? stateDifference : ofReplies);
     }
   }
 
   private void compareWith(NodeId leader) {
     Replies ours = program.replies();
     long last = ours.last();
-    RepliesReply reply = compared < last ? peers.replies(leader, compared + 1, Replies.SIZE) : null;
+    SortedMap<Long, Integer> states =
+        Objects.requireNonNull(served.node().stateDigests()).recent().tailMap(comparedState + 1);
+    boolean hasNews = compared < last || !states.isEmpty();
+    RepliesReply reply = hasNews ? peers.replies(leader, compared + 1, Replies.SIZE) : null;
     if (reply == null) {
       return;
     }
@@ -60,6 +81,18 @@ final class ProgramHealthCheck {
       reportDifference(leader, index);
     }
     compared = Math.max(compared, Math.min(last, theirs.end() - 1));
+    states.forEach((at, own) -> compareState(leader, at, own, reply.getStatesMap().get(at)));
+  }
+
+  /// The newest comparison counts, because an operator may have replaced the wrong state.
+  private void compareState(NodeId leader, long index, int own, @Nullable Integer ofLeader) {
+    if (ofLeader != null) {
+      comparedState = index;
+      stateDifference =
+          own == ofLeader
+              ? ""
+              : "its snapshot after entry %d differs from that of node %s".formatted(index, leader);
+    }
   }
 
   private void reportDifference(NodeId leader, long index) {
@@ -72,6 +105,7 @@ final class ProgramHealthCheck {
         .health()
         .differs(
             log,
+            "its reply to entry %d differs from that of node %s".formatted(index, leader),
             "for entry %d, node %s replied '%s' and node %s %s"
                 .formatted(index, served.id(), program.replies().text(index), leader, reply));
   }

@@ -154,6 +154,7 @@ final class RouteTable {
         Route.of("POST /v1/read", READ, commands::read).with(WAITS),
         Route.of("POST /v1/outcome", WRITE, commands::outcome),
         Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis", "stale"),
+        Route.of("POST /v1/snapshot", OPERATE, commands::storeSnapshot),
         quick("GET /v1/status", READ, () -> ok(served.report().json())),
         blocking("GET /v1/cluster", READ, (_, _) -> ok(assembled.admin().cluster().join().json())),
         blocking("GET /v1/health", READ, (_, _) -> ok(assembled.health().cluster().json())),

@@ -2,11 +2,13 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.health.Duty;
 import io.raftctl.node.Answer;
 import io.raftctl.node.ForwardTag;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
@@ -312,15 +314,7 @@ public final class CommandService {
           "ask another node, or stop this one and copy its data directory, which 'raftctl recover'"
               + " reads");
     }
-    requireStartedProgram();
-    if (program != null && !program.savable()) {
-      throw new RequestException(
-          ErrorCode.INVALID,
-          "the program that is the state machine has no snapshots",
-          "use a program with snapshots (--exec-protocol jsonl, see docs/use/exec.md), or copy the"
-              + " data directory of a stopped node, from which 'raftctl recover' makes a new"
-              + " cluster");
-    }
+    requireSnapshots();
     CompletableFuture<@Nullable AppliedState> state = new CompletableFuture<>();
     Consumer<Answer> failed = answer -> state.completeExceptionally(problem(answer));
     ValueStore values = node.values();
@@ -343,10 +337,57 @@ public final class CommandService {
     return state.thenApply(
         now -> {
           if (now == null) {
-            throw problem(new Answer.Unavailable("the state machine cannot write a snapshot now"));
+            throw noSnapshot("the state machine cannot write a snapshot now");
           }
           return now;
         });
+  }
+
+  /// Stores a snapshot of everything that is committed now on this node's disk.
+  ///
+  /// @return its last index
+  public CompletableFuture<Long> storeSnapshot(Caller caller) {
+    requireSnapshots();
+    CompletableFuture<SnapshotSaver> current = new CompletableFuture<>();
+    node.confirm(
+        caller.timeout(),
+        () -> current.complete(Objects.requireNonNull(node.saver())),
+        answer -> current.completeExceptionally(problem(answer)));
+    return current.thenCompose(
+        saver ->
+            saver
+                .save()
+                .exceptionally(
+                    failure -> {
+                      throw noSnapshot(String.valueOf(failure.getMessage()));
+                    }));
+  }
+
+  private void requireSnapshots() {
+    requireStartedProgram();
+    if (program != null && !program.savable()) {
+      throw new RequestException(
+          ErrorCode.INVALID,
+          "the program that is the state machine has no snapshots",
+          "use a program with snapshots (--exec-protocol jsonl, see docs/use/exec.md), or copy the"
+              + " data directory of a stopped node, from which 'raftctl recover' makes a new"
+              + " cluster");
+    }
+  }
+
+  /// If the node has reported an error, a retry would only repeat it.
+  private RequestException noSnapshot(String why) {
+    return node.duties().reports().stream()
+        .filter(report -> report.duty() == Duty.SAVE_SNAPSHOTS)
+        .map(
+            report ->
+                new RequestException(
+                    ErrorCode.DENIED,
+                    "node %s cannot take a snapshot: %s"
+                        .formatted(node.status().id(), report.error()),
+                    "see its log"))
+        .findAny()
+        .orElseGet(() -> problem(new Answer.Unavailable(why)));
   }
 
   private void requireStartedProgram() {

@@ -62,6 +62,7 @@ public final class KeyValueStore implements StoreMachine {
   private static final int SHORT_VALUE_BYTES = 16 << 10;
 
   private final long quotaBytes;
+  private final LargeDeletions largeDeletions = new LargeDeletions();
   private volatile KeySpace space = KeySpace.EMPTY;
 
   /// Whether a write was refused because of the quota, and a tenth of the quota has not become free
@@ -126,6 +127,9 @@ public final class KeyValueStore implements StoreMachine {
     }
     if (outcome.next().size() < space.size() - 1) {
       lastBulkDeletion = index;
+      if (space.size() - outcome.next().size() >= LargeDeletions.KEYS_MIN) {
+        largeDeletions.add(outcome.next().revision(), index);
+      }
     } else if (RequestFormat.isCompaction(command)) {
       lastBulkDeletion = 0;
     }
@@ -139,6 +143,10 @@ public final class KeyValueStore implements StoreMachine {
   @Override
   public long lastBulkDeletion() {
     return lastBulkDeletion;
+  }
+
+  public LargeDeletions largeDeletions() {
+    return largeDeletions;
   }
 
   /// The outcome that [#prepare] has computed; null if that was for a command that did not run.

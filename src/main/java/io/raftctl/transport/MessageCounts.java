@@ -15,7 +15,11 @@ public final class MessageCounts {
   ///
   /// @param failures connections that broke, or could not be opened
   public record OfPeer(
-      LongAdder sentBytes, LongAdder receivedBytes, LongAdder failures, Latencies roundTrips) {}
+      LongAdder sentBytes,
+      LongAdder receivedBytes,
+      LongAdder failures,
+      Latencies roundTrips,
+      PeerHistory history) {}
 
   private final Map<NodeId, OfPeer> peers = new ConcurrentHashMap<>();
 
@@ -86,6 +90,13 @@ public final class MessageCounts {
 
   public OfPeer of(NodeId peer) {
     return peers.computeIfAbsent(
-        peer, _ -> new OfPeer(new LongAdder(), new LongAdder(), new LongAdder(), new Latencies()));
+        peer,
+        _ ->
+            new OfPeer(
+                new LongAdder(),
+                new LongAdder(),
+                new LongAdder(),
+                new Latencies(),
+                new PeerHistory()));
   }
 }

@@ -5,6 +5,9 @@ package io.raftctl.transport;
 /// @param why the reason in one line. Both nodes log it after the mention of the sender, so "its"
 ///   always refers to the sender
 public record PeerRefusal(RefusalKind kind, String why) {
+  /// The beginning of the reason if the sender has the certificate of somebody else.
+  public static final String OTHER_CERTIFICATE = "its certificate is that of ";
+
   private static final int NAME_CHARS_MAX = 64;
 
   /// A name from an unknown sender, in a form that is safe for a line of the log.

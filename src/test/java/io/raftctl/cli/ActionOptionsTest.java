@@ -53,6 +53,7 @@ class ActionOptionsTest {
           "snapshot restore a | --data-dir --id --cluster --keep-revision --drop-tokens",
           "snapshot verify a |",
           "snapshot ls |",
+          "snapshot take |",
           "scenario run split-vote | --processes --story --without --trace --report --open",
           "scenario ls | --pages",
           "scenario show split-vote |",

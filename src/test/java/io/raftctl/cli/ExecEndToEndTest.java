@@ -118,6 +118,10 @@ class ExecEndToEndTest {
             .formatted(indexOf("who"), other, other, leader, leader);
     Await.until("status names them", () -> status().contains(expected));
     assertThat(shell.log(other)).contains(expected);
+    Await.until(
+        "explain names the entry, but not the replies",
+        () -> shell.run("explain", "--check").out().contains("program-diverges: Node " + other));
+    assertThat(shell.run("explain", "--check", "-o", "json").out()).doesNotContain("I am");
     shell.assertOk("6\n", "submit", "1");
   }
 

@@ -4,12 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.program.ProgramCalls;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
@@ -141,7 +144,8 @@ class AsyncApplierTest {
         () -> workCalls++,
         () -> turnCalls++,
         toCore::add,
-        new ReplyGate(ticksMax, () -> {}));
+        new ReplyGate(ticksMax, () -> {}),
+        new ProgramCalls(ticksMax, Duration.ofMillis(15), () -> {}, new Duties(NodeClock.SYSTEM)));
   }
 
   @Test

@@ -2,10 +2,13 @@ package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.program.ProgramCalls;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.MemoryGuard;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
@@ -25,6 +28,7 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -81,7 +85,15 @@ final class LoneNode {
     applier =
         store instanceof ExternalMachine
             ? new AsyncApplier(
-                machine, log, pending, nothing, wake, wake, next::add, new ReplyGate(0, wake))
+                machine,
+                log,
+                pending,
+                nothing,
+                wake,
+                wake,
+                next::add,
+                new ReplyGate(0, wake),
+                new ProgramCalls(0, Duration.ofMillis(15), wake, new Duties(NodeClock.SYSTEM)))
             : new InlineApplier(machine, pending, nothing);
     storage = new NodeStorage(log, SnapshotStore.open(disk, "test"), Long.MAX_VALUE);
     snapshots =
@@ -91,7 +103,13 @@ final class LoneNode {
             machine,
             TestValues.of(storage.snapshots()),
             new Snapshots.Environment(
-                background::add, background::add, _ -> {}, sent::addAll, next::add, _ -> {}));
+                background::add,
+                background::add,
+                _ -> {},
+                sent::addAll,
+                next::add,
+                _ -> {},
+                new Duties(NodeClock.SYSTEM)));
     Syncer syncer =
         turn -> {
           log.sync();

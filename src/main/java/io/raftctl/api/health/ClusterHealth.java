@@ -65,9 +65,7 @@ public record ClusterHealth(SortedMap<String, String> members, List<NodeHealth> 
     List<HealthFinding> all = new ArrayList<>(LinkFindings.of(this));
     for (NodeHealth node : nodes) {
       for (HealthFinding finding : NodeFindings.of(node)) {
-        boolean isRepeated =
-            finding.node() == null && all.stream().anyMatch(it -> it.kind() == finding.kind());
-        if (!isRepeated && !hasKnownCause(finding)) {
+        if (all.stream().noneMatch(it -> repeats(finding, it)) && !hasKnownCause(node, finding)) {
           all.add(finding);
         }
       }
@@ -79,15 +77,32 @@ public record ClusterHealth(SortedMap<String, String> members, List<NodeHealth> 
     return all;
   }
 
-  /// A leader suspects the link to a stalled follower, which may know better.
-  private boolean hasKnownCause(HealthFinding finding) {
-    String follower = finding.node();
-    return finding.kind() == Kind.STALLED_FOLLOWER
-        && follower != null
-        && node(follower).stream()
-            .anyMatch(
-                it ->
-                    !WriteQuorum.canStore(it) || it.measurements().progress().slowSyncMillis() > 0);
+  /// Several nodes may report the same problem of the cluster, or of one peer.
+  private static boolean repeats(HealthFinding finding, HealthFinding earlier) {
+    boolean isShared =
+        finding.node() == null
+            || finding.kind() == Kind.FREQUENT_RESTARTS
+            || finding.kind() == Kind.PACKET_LOSS;
+    return isShared
+        && finding.kind() == earlier.kind()
+        && (finding.node() == null || finding.node().equals(earlier.node()));
+  }
+
+  /// A node only sees that a peer is late. The peer may know why.
+  private boolean hasKnownCause(NodeHealth reporter, HealthFinding finding) {
+    String id = finding.node();
+    Measurements own = id == null ? null : node(id).map(NodeHealth::measurements).orElse(null);
+    if (id == null || own == null || id.equals(reporter.id())) {
+      return false;
+    }
+    return switch (finding.kind()) {
+      case STALLED_FOLLOWER, LAGGING_FOLLOWER ->
+          !WriteQuorum.canStore(node(id).orElseThrow())
+              || own.progress().slowSyncMillis() > 0
+              || own.lacks(Duty.RUN);
+      case SLOW_LINK, PACKET_LOSS -> own.lacks(Duty.RUN) || reporter.measurements().lacks(Duty.RUN);
+      default -> false;
+    };
   }
 
   private HealthFinding mixedVersions() {

@@ -15,6 +15,8 @@ public record LinkFailure(Cause cause, String detail) {
   public enum Cause {
     /// One of the nodes has the wrong cluster, id or data directory.
     IDENTITY,
+    /// The peer refuses this node, whose certificate belongs to somebody else.
+    CERTIFICATE,
     TLS,
     DNS,
     OTHER_SERVER,

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 /// The problems between nodes. A broken link is reported once, for the end that fewer nodes reach.
 final class LinkFindings {
   private static final String IDENTITY_REMEDY =
-      "Keep all data directories. Start that node with its own --data-dir, --cluster and address."
-          + " If its disk is lost, start it with --rejoin (docs/operate/identity.md).";
+      "Keep all data directories, and check the --data-dir, --cluster and address of these nodes"
+          + " (docs/operate/identity.md).";
 
   private final ClusterHealth cluster;
   private final List<HealthFinding> found = new ArrayList<>();
@@ -26,6 +26,7 @@ final class LinkFindings {
   static List<HealthFinding> of(ClusterHealth cluster) {
     LinkFindings checks = new LinkFindings(cluster);
     cluster.nodes().forEach(checks::checkCuts);
+    cluster.nodes().forEach(checks::checkCertificate);
     checks.checkLinks();
     checks.checkConflicts();
     return checks.found;
@@ -50,6 +51,22 @@ final class LinkFindings {
     }
   }
 
+  /// The refused node is at fault here, not the one that it cannot reach.
+  private void checkCertificate(NodeHealth node) {
+    for (Measurements.Peer peer : node.measurements().peers()) {
+      LinkFailure failure = peer.link().failure();
+      if (failure != null && failure.cause() == LinkFailure.Cause.CERTIFICATE) {
+        found.add(
+            new HealthFinding(
+                Kind.WRONG_CERTIFICATE,
+                node.id(),
+                "Node %s refuses node %s: %s.".formatted(peer.id(), node.id(), failure.detail()),
+                remedy(node.id(), failure.cause())));
+        return;
+      }
+    }
+  }
+
   /// A refused node may have ended, so that no link shows the reason any more.
   private void checkConflicts() {
     if (found.stream().noneMatch(it -> it.kind() == Kind.WRONG_IDENTITY)) {
@@ -62,7 +79,11 @@ final class LinkFindings {
           .ifPresent(
               evidence ->
                   found.add(
-                      new HealthFinding(Kind.WRONG_IDENTITY, null, evidence, IDENTITY_REMEDY)));
+                      new HealthFinding(
+                          Kind.WRONG_IDENTITY,
+                          null,
+                          evidence,
+                          IDENTITY_REMEDY + ifDiskIsLost(evidence))));
     }
   }
 
@@ -89,12 +110,15 @@ final class LinkFindings {
     }
   }
 
-  /// By the id of the sender, without links that are cut on request.
+  /// By the id of the sender, without links that are cut on request, or whose sender has a wrong
+  /// certificate.
   private SortedMap<String, LinkFailure> failuresTo(String target) {
     SortedMap<String, LinkFailure> failures = new TreeMap<>();
     for (NodeHealth source : cluster.nodes()) {
       LinkFailure failure = source.failureTo(target);
-      if (failure != null && !cluster.isCut(source.id(), target)) {
+      if (failure != null
+          && failure.cause() != LinkFailure.Cause.CERTIFICATE
+          && !cluster.isCut(source.id(), target)) {
         failures.put(source.id(), failure);
       }
     }
@@ -117,7 +141,9 @@ final class LinkFindings {
     if (running == null || !isOfNetwork) {
       Kind kind =
           failure.cause() == LinkFailure.Cause.IDENTITY ? Kind.WRONG_IDENTITY : Kind.UNREACHABLE;
-      found.add(new HealthFinding(kind, target, evidence, remedy(target, failure.cause())));
+      found.add(
+          new HealthFinding(
+              kind, target, evidence, remedy(target, failure.cause()) + ifDiskIsLost(evidence)));
       return;
     }
     boolean isOneWay = running.failureTo(failures.firstKey()) == null;
@@ -136,6 +162,8 @@ final class LinkFindings {
   private String remedy(String target, LinkFailure.Cause cause) {
     return switch (cause) {
       case IDENTITY -> IDENTITY_REMEDY;
+      case CERTIFICATE ->
+          "Give node %s its own certificate and key. It reloads replaced files.".formatted(target);
       case TLS ->
           "Compare the certificates, the CA and --tls-mode of these nodes, as with 'openssl verify"
               + " -CAfile ca.crt FILE'. Nodes reload replaced files.";
@@ -155,6 +183,13 @@ final class LinkFindings {
               + " firewall drops its packets. "
               + ifGone(target);
     };
+  }
+
+  /// Only a node that its peers know to have lost its data gets the advice to rejoin.
+  private static String ifDiskIsLost(String evidence) {
+    return evidence.contains("has lost its data directory") || evidence.contains("was rolled back")
+        ? " If the data of that node are gone, start it with --rejoin."
+        : "";
   }
 
   private String ifGone(String target) {

@@ -4,8 +4,12 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,17 +18,26 @@ import org.jspecify.annotations.Nullable;
 /// @param clockMillis the node's wall clock, since 1970
 /// @param oldVoters the second majority that a joint change needs; otherwise empty
 /// @param alarm whether an operator has raised an alarm, as far as this node knows
+/// @param duties those that are failing or behind
 public record Measurements(
     String version,
     long clockMillis,
     List<String> voters,
     List<String> oldVoters,
     boolean alarm,
-    boolean programFails,
+    List<DutyReport> duties,
     Space space,
     Progress progress,
     List<Peer> peers,
     List<Certificate> certificates) {
+  /// The fields of `progress` in which release 0.6.0 reports and reads three of the duties.
+  private static final Map<Duty, String> RELEASED_FIELDS =
+      new EnumMap<>(
+          Map.of(
+              Duty.APPEND, "blockedMillis",
+              Duty.COMMIT, "commitStalledMillis",
+              Duty.APPLY, "applyStalledMillis"));
+
   /// For a node of a release before 0.6.0.
   public static final Measurements NONE = of(new JsonObject());
 
@@ -60,73 +73,81 @@ public record Measurements(
     }
   }
 
-  /// Each delay is 0 unless it is longer than a healthy node's.
-  ///
-  /// @param blockedMillis the time that the current fsync or turn has taken so far
-  /// @param slowSyncMillis the time of a recent slow fsync
+  /// @param slowSyncMillis the time of a recent slow fsync, or 0
   /// @param recentLeaderChanges those of the last five minutes
+  /// @param retransmittedPercent of the TCP segments that the node's host has recently sent
   public record Progress(
-      long commitStalledMillis,
-      long applyStalledMillis,
-      long blockedMillis,
       long slowSyncMillis,
       long recentLeaderChanges,
-      long electionTimeoutMillis) {
-
-    JsonObject json() {
-      return JsonData.of("commitStalledMillis", commitStalledMillis)
-          .and("applyStalledMillis", applyStalledMillis)
-          .and("blockedMillis", blockedMillis)
-          .and("slowSyncMillis", slowSyncMillis)
+      long electionTimeoutMillis,
+      long retransmittedPercent) {
+    JsonData json() {
+      return JsonData.of("slowSyncMillis", slowSyncMillis)
           .and("recentLeaderChanges", recentLeaderChanges)
-          .and("electionTimeoutMillis", electionTimeoutMillis);
+          .and("electionTimeoutMillis", electionTimeoutMillis)
+          .and("retransmittedPercent", retransmittedPercent);
     }
 
     static Progress of(JsonObject json) {
       return new Progress(
-          json.getLong("commitStalledMillis"),
-          json.getLong("applyStalledMillis"),
-          json.getLong("blockedMillis"),
           json.getLong("slowSyncMillis"),
           json.getLong("recentLeaderChanges"),
-          json.getLong("electionTimeoutMillis"));
+          json.getLong("electionTimeoutMillis"),
+          json.getLong("retransmittedPercent"));
     }
   }
 
-  /// Another member, as this node sees it. Only a leader knows the last three components.
+  /// The connection to a peer.
   ///
   /// @param clockAheadMillis how far this node's clock is ahead of the peer's; null if it is
   ///   unknown
-  /// @param lag the number of entries that the peer lacks
-  /// @param stalledMillis the time for which it has answered heartbeats, but stored none of them
-  public record Peer(
-      String id,
-      String address,
+  /// @param latePercent of the recent round trips, those that took much longer than the shortest
+  /// @param recentRestarts how often the peer has restarted in the last ten minutes
+  public record Link(
       @Nullable LinkFailure failure,
       @Nullable Long clockAheadMillis,
-      long lag,
-      boolean silent,
-      long stalledMillis) {
+      long latePercent,
+      long recentRestarts) {}
 
+  /// A leader's view of a follower. Each time is 0 unless it is longer than a healthy node's.
+  ///
+  /// @param lag the number of entries that the peer lacks
+  /// @param stalledMillis the time for which it has answered heartbeats, but stored none of them
+  /// @param behindMillis the time for which it has stored committed entries only seconds later
+  public record Replication(long lag, boolean silent, long stalledMillis, long behindMillis) {
+    public static final Replication NONE = new Replication(0, false, 0, 0);
+  }
+
+  /// Another member, as this node sees it.
+  public record Peer(String id, String address, Link link, Replication replication) {
     JsonObject json() {
       return JsonData.of("id", id)
           .and("address", address)
-          .and("failure", failure == null ? null : failure.json())
-          .and("clockAheadMillis", clockAheadMillis)
-          .and("lag", lag)
-          .and("silent", silent)
-          .and("stalledMillis", stalledMillis);
+          .and("failure", link.failure == null ? null : link.failure.json())
+          .and("clockAheadMillis", link.clockAheadMillis)
+          .and("latePercent", link.latePercent)
+          .and("recentRestarts", link.recentRestarts)
+          .and("lag", replication.lag)
+          .and("silent", replication.silent)
+          .and("stalledMillis", replication.stalledMillis)
+          .and("behindMillis", replication.behindMillis);
     }
 
     static Peer of(JsonObject json) {
+      JsonObject failure = json.getObject("failure");
       return new Peer(
           json.getString("id", ""),
           json.getString("address", ""),
-          json.getObject("failure") == null ? null : LinkFailure.of(json.getObject("failure")),
-          Json.number(json, "clockAheadMillis"),
-          json.getLong("lag"),
-          json.getBoolean("silent"),
-          json.getLong("stalledMillis"));
+          new Link(
+              failure == null ? null : LinkFailure.of(failure),
+              Json.number(json, "clockAheadMillis"),
+              json.getLong("latePercent"),
+              json.getLong("recentRestarts")),
+          new Replication(
+              json.getLong("lag"),
+              json.getBoolean("silent"),
+              json.getLong("stalledMillis"),
+              json.getLong("behindMillis")));
     }
   }
 
@@ -142,15 +163,28 @@ public record Measurements(
     }
   }
 
+  public Optional<DutyReport> report(Duty duty) {
+    return duties.stream().filter(report -> report.duty() == duty).findAny();
+  }
+
+  /// Whether a duty is failing or behind.
+  public boolean lacks(Duty duty) {
+    return report(duty).isPresent();
+  }
+
   public JsonObject json() {
+    JsonObject delays = progress.json();
+    RELEASED_FIELDS.forEach(
+        (duty, field) -> delays.put(field, report(duty).map(DutyReport::millis).orElse(0L)));
     return JsonData.of("version", version)
         .and("clockMillis", clockMillis)
         .and("voters", new JsonArray(voters))
         .and("oldVoters", new JsonArray(oldVoters))
         .and("alarm", alarm)
-        .and("programFails", programFails)
+        .and("duties", new JsonArray(duties.stream().map(DutyReport::json).toList()))
+        .and("programFails", lacks(Duty.RUN_PROGRAM))
         .and("space", space.json())
-        .and("progress", progress.json())
+        .and("progress", delays)
         .and("peers", new JsonArray(peers.stream().map(Peer::json).toList()))
         .and("certificates", new JsonArray(certificates.stream().map(Certificate::json).toList()));
   }
@@ -162,11 +196,28 @@ public record Measurements(
         Json.texts(json, "voters"),
         Json.texts(json, "oldVoters"),
         json.getBoolean("alarm"),
-        json.getBoolean("programFails"),
+        json.has("duties")
+            ? list(json, "duties", DutyReport::of).stream().flatMap(Optional::stream).toList()
+            : dutiesOfRelease06(json),
         Space.of(json.getObject("space", new JsonObject())),
         Progress.of(json.getObject("progress", new JsonObject())),
         list(json, "peers", Peer::of),
         list(json, "certificates", Certificate::of));
+  }
+
+  private static List<DutyReport> dutiesOfRelease06(JsonObject json) {
+    List<DutyReport> duties = new ArrayList<>();
+    RELEASED_FIELDS.forEach(
+        (duty, field) -> {
+          long millis = json.getObject("progress", new JsonObject()).getLong(field);
+          if (millis > 0) {
+            duties.add(new DutyReport(duty, millis, ""));
+          }
+        });
+    if (json.getBoolean("programFails")) {
+      duties.add(new DutyReport(Duty.RUN_PROGRAM, 0, "it does not run, or does not answer"));
+    }
+    return duties;
   }
 
   static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {

@@ -15,9 +15,7 @@ public final class NodeFindings {
   private static final int NEARLY_FULL_PERCENT = 80;
 
   private static final int LEADER_CHANGES_MAX = 3;
-  private static final long LAG_MAX = 100_000;
   private static final long SKEW_MILLIS_MAX = 1_000;
-  private static final long ROUND_TRIP_MILLIS_MAX = 500;
   private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(30);
 
   private static final String FREE_DATA =
@@ -39,13 +37,14 @@ public final class NodeFindings {
     checks.checkData();
     checks.checkDiskSpace();
     checks.checkMemory();
-    checks.checkProgress();
+    checks.checkSyncs(node);
+    checks.found.addAll(DutyFindings.of(node));
+    checks.found.addAll(PeerFindings.of(node));
     checks.checkClock();
     checks.checkElections();
     node.measurements().certificates().forEach(checks::checkCertificate);
     if (node.status().leads()) {
       checks.checkAlarm();
-      node.measurements().peers().forEach(checks::checkFollower);
     }
     return checks.found;
   }
@@ -79,12 +78,6 @@ public final class NodeFindings {
           "Node %s has lost its term and vote, and takes no part in commits.".formatted(id),
           "Start all other nodes. Remove those that are gone with 'raftctl member remove ID'.");
     }
-    if (measured.programFails()) {
-      add(
-          Kind.PROGRAM_FAILS,
-          "The --exec program of node %s does not run, or does not answer.".formatted(id),
-          "Correct the program; 'raftctl status' shows its state.");
-    }
   }
 
   private void checkDiskSpace() {
@@ -96,12 +89,21 @@ public final class NodeFindings {
             : ": %s are free, and keys and history take %s"
                 .formatted(Amounts.bytes(free), Amounts.bytes(data));
     String remedy = "Enlarge the disk, or delete other files on it. Otherwise: " + FREE_DATA;
-    if (status.details().diskFull()) {
+    boolean isScarce =
+        free != null
+            && free
+                < DiskMargin.freeBytesMin(
+                    DiskMargin.BASE_BYTES, data, measured.space().snapshotBytes());
+    if (status.details().diskFull() && free != null && !isScarce) {
+      add(
+          Kind.DISK_FULL,
+          "The file system of node %s refuses more data, although %s are free."
+              .formatted(id, Amounts.bytes(free)),
+          "Check its free inodes with 'df -i', and the quota of the node's user. If the node is"
+              + " receiving a snapshot that is larger, enlarge the disk.");
+    } else if (status.details().diskFull()) {
       add(Kind.DISK_FULL, "The disk of node %s is full%s.".formatted(id, sizes), remedy);
-    } else if (free != null
-        && free
-            < DiskMargin.freeBytesMin(
-                DiskMargin.BASE_BYTES, data, measured.space().snapshotBytes())) {
+    } else if (isScarce) {
       add(
           Kind.DISK_NEARLY_FULL,
           "The disk of node %s is nearly full%s.".formatted(id, sizes),
@@ -135,80 +137,14 @@ public final class NodeFindings {
     }
   }
 
-  private void checkProgress() {
-    Measurements.Progress progress = measured.progress();
-    String remedy =
-        "Check the disk and its other users, as with 'iostat -x 1'."
-            + (status.leads() && !measured.peers().isEmpty()
-                ? " 'raftctl leader transfer' lets another node lead."
-                : "");
-    if (progress.blockedMillis() > 0) {
-      add(
-          Kind.SLOW_DISK,
-          "Node %s has been waiting for its disk for %s."
-              .formatted(id, Amounts.millis(progress.blockedMillis())),
-          remedy);
-    } else if (progress.slowSyncMillis() > 0) {
+  private void checkSyncs(NodeHealth node) {
+    long millis = measured.progress().slowSyncMillis();
+    if (millis > 0 && !measured.lacks(Duty.APPEND) && !measured.lacks(Duty.RUN)) {
       add(
           Kind.SLOW_DISK,
           "The disk of node %s is slow: a recent fsync took %s."
-              .formatted(id, Amounts.millis(progress.slowSyncMillis())),
-          remedy);
-    }
-    if (progress.commitStalledMillis() > 0
-        && progress.blockedMillis() == 0
-        && measured.peers().stream().allMatch(peer -> peer.stalledMillis() == 0)) {
-      add(
-          Kind.STALLED_COMMIT,
-          "Node %s has not committed entry %d for %s."
-              .formatted(
-                  id, status.commitIndex() + 1, Amounts.millis(progress.commitStalledMillis())),
-          "Wait if a follower catches up in 'raftctl status --watch'. Otherwise check the disks.");
-    }
-    if (progress.applyStalledMillis() > 0) {
-      add(
-          Kind.STALLED_APPLY,
-          "Node %s has not applied the committed entry %d for %s."
-              .formatted(
-                  id, status.appliedIndex() + 1, Amounts.millis(progress.applyStalledMillis())),
-          "Wait if it is loading a snapshot. Otherwise read its log, and restart it.");
-    }
-  }
-
-  private void checkFollower(Measurements.Peer peer) {
-    if (peer.silent() || peer.failure() != null) {
-      return;
-    }
-    if (peer.stalledMillis() > 0) {
-      found.add(
-          new HealthFinding(
-              Kind.STALLED_FOLLOWER,
-              peer.id(),
-              ("Node %s answers the heartbeats of node %s, but has stored no entry for %s;"
-                      + " its lag is %d.")
-                  .formatted(peer.id(), id, Amounts.millis(peer.stalledMillis()), peer.lag()),
-              ("If its disk works, the link probably drops large packets. Check the MTU"
-                      + " with 'ping -M do -s 1472 %s' on the host of node %s.")
-                  .formatted(peer.address().replaceAll(":[0-9]+$|[\\[\\]]", ""), id)));
-    } else if (peer.lag() > LAG_MAX) {
-      found.add(
-          new HealthFinding(
-              Kind.LAGGING_FOLLOWER,
-              peer.id(),
-              "Node %s is %d entries behind the leader.".formatted(peer.id(), peer.lag()),
-              "Wait if LAG falls in 'raftctl status --watch'. Otherwise check its disk and its"
-                  + " link."));
-    }
-    long millis = status.details().roundTripMicros().getOrDefault(peer.id(), 0L) / 1_000;
-    if (millis > Math.max(ROUND_TRIP_MILLIS_MAX, measured.progress().electionTimeoutMillis())) {
-      found.add(
-          new HealthFinding(
-              Kind.SLOW_LINK,
-              peer.id(),
-              "A round trip from node %s to node %s takes %s."
-                  .formatted(id, peer.id(), Amounts.millis(millis)),
-              "Check the network. If the nodes are that far apart, raise --election-timeout on all"
-                  + " of them."));
+              .formatted(id, Amounts.millis(millis)),
+          DutyFindings.remedy(node, Duty.APPEND));
     }
   }
 
@@ -216,7 +152,7 @@ public final class NodeFindings {
   private void checkClock() {
     List<Long> differences =
         measured.peers().stream()
-            .flatMap(peer -> Stream.ofNullable(peer.clockAheadMillis()))
+            .flatMap(peer -> Stream.ofNullable(peer.link().clockAheadMillis()))
             .sorted(Comparator.comparingLong(Math::abs))
             .toList();
     long ahead = differences.isEmpty() ? 0 : differences.get((differences.size() - 1) / 2);

@@ -21,7 +21,7 @@ public record NodeHealth(NodeReport status, Measurements measurements) {
   }
 
   @Nullable LinkFailure failureTo(String peer) {
-    return peer(peer).map(Measurements.Peer::failure).orElse(null);
+    return peer(peer).map(it -> it.link().failure()).orElse(null);
   }
 
   /// The state of a program is left out, because it may quote replies.

@@ -4,6 +4,7 @@ import io.raftctl.api.Amounts;
 import io.raftctl.api.status.NodeReport;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,9 @@ public final class WriteQuorum {
       }
     }
     long stalledMillis =
-        leading == null ? 0 : leading.measurements().progress().commitStalledMillis();
+        leading == null
+            ? 0
+            : leading.measurements().report(Duty.COMMIT).map(DutyReport::millis).orElse(0L);
     return stalledMillis > 0
         ? "no entry has been committed for " + Amounts.millis(stalledMillis)
         : "";
@@ -75,8 +78,8 @@ public final class WriteQuorum {
     NodeReport.Details details = node.status().details();
     return !details.diskFull()
         && !details.memoryFull()
-        && !node.measurements().programFails()
-        && node.measurements().progress().applyStalledMillis() == 0;
+        && !node.measurements().lacks(Duty.RUN_PROGRAM)
+        && !node.measurements().lacks(Duty.APPLY);
   }
 
   private List<List<String>> groups() {
@@ -97,7 +100,7 @@ public final class WriteQuorum {
     return cluster
         .node(leader)
         .flatMap(node -> node.peer(voter))
-        .map(peer -> !peer.silent() && peer.stalledMillis() == 0)
+        .map(peer -> !peer.replication().silent() && !PeerFindings.lags(peer.replication()))
         .orElse(leader.equals(own.map(node -> node.status().leader()).orElse(voter)));
   }
 
@@ -106,7 +109,8 @@ public final class WriteQuorum {
     Measurements.Space space = node.measurements().space();
     return !node.status().details().diskFull()
         && node.status().details().awaitedTerms() == null
-        && node.measurements().progress().blockedMillis() == 0
+        && !node.measurements().lacks(Duty.APPEND)
+        && !node.measurements().lacks(Duty.FOLLOW)
         && 10 * space.heapUsedBytes() <= 9 * space.heapBytes();
   }
 
@@ -116,7 +120,7 @@ public final class WriteQuorum {
   }
 
   private int failureTolerance(List<String> group) {
-    List<String> working = working(group);
+    List<String> working = working(group).stream().filter(this::isPrompt).toList();
     List<String> followers = working.stream().filter(id -> !id.equals(leader)).toList();
     if (!followers.stream()
         .allMatch(id -> cluster.node(id).map(WriteQuorum::canLead).orElse(true))) {
@@ -127,6 +131,16 @@ public final class WriteQuorum {
             .map(id -> followers.stream().filter(other -> cluster.areLinked(id, other)).count())
             .toList();
     return failureTolerance(working.size(), group.size() / 2 + 1, reach);
+  }
+
+  /// Whether commits would go on at their usual speed if they depended on this voter.
+  private boolean isPrompt(String voter) {
+    boolean runs = cluster.node(voter).stream().noneMatch(it -> it.measurements().lacks(Duty.RUN));
+    return runs
+        && cluster.node(Objects.requireNonNull(leader)).stream()
+            .noneMatch(
+                node ->
+                    node.peer(voter).filter(it -> PeerFindings.losesPackets(node, it)).isPresent());
   }
 
   /// The number of failures that leave a majority, and a successor of the leader that reaches it.

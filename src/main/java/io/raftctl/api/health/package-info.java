@@ -1,8 +1,8 @@
 /// Judges the health of a cluster, for `explain`, the web UI and the log.
 ///
 /// ```
-/// NodeHealth: the status and the Measurements of one node
-///     -> NodeFindings, LinkFindings: problems, each a HealthFinding
+/// NodeHealth: the status and the Measurements of one node, with a DutyReport for each problem
+///     -> DutyFindings, NodeFindings, LinkFindings: problems, each a HealthFinding
 ///     -> WriteQuorum: the voters that take part in commits
 ///         -> ClusterHealth
 /// ```

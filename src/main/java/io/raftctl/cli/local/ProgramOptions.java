@@ -6,6 +6,8 @@ import io.raftctl.cli.command.Syntax;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
+import io.raftctl.system.process.UserProgram;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,10 @@ final class ProgramOptions {
 
   /// The program and its protocol, or nulls for those that were not chosen.
   record Choice(@Nullable String command, @Nullable String protocol) {
+    String protocolOrDefault() {
+      return protocol == null ? PROTOCOLS.getFirst() : protocol;
+    }
+
     /// Refuses wrong values before a cluster is started.
     void check() {
       if (command != null && command.isBlank()) {
@@ -92,6 +98,21 @@ final class ProgramOptions {
     }
   }
 
+  /// Makes a temporary cluster use the chosen program. Its own directory has no files of the user,
+  /// so the program runs in another one.
+  ClusterPreparation preparationIn(Path workingDirectory) {
+    Choice choice = choice(Map.of());
+    return cluster -> {
+      ClusterDirectory directory = new ClusterDirectory(cluster.directory());
+      if (choice.command == null) {
+        directory.writeStore();
+      } else {
+        directory.writeProgram(
+            UserProgram.inDirectory(choice.command, workingDirectory), choice.protocolOrDefault());
+      }
+    };
+  }
+
   /// Makes the cluster use the chosen program, or else the built-in store. Without the options, a
   /// cluster keeps the state machine of its last start.
   ///
@@ -101,8 +122,7 @@ final class ProgramOptions {
       ClusterDirectory directory = new ClusterDirectory(cluster.directory());
       Choice choice = choice(env, directory);
       if (choice.command != null) {
-        String name = choice.protocol == null ? PROTOCOLS.getFirst() : choice.protocol;
-        directory.writeProgram(choice.command, name);
+        directory.writeProgram(choice.command, choice.protocolOrDefault());
       } else if (!directory.remembersProgram()) {
         directory.writeStore();
       }

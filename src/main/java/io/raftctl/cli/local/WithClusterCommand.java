@@ -6,6 +6,7 @@ import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.ClusterPlan;
@@ -100,7 +101,7 @@ public final class WithClusterCommand extends Subcommand {
             : new FaultScript(session, file, plan.nodes().orElse(ClusterPlan.NODES_DEFAULT));
     PassedSignals signals = new PassedSignals();
     int code;
-    try (LocalCluster cluster = start(plan, ClusterRegistry.ofUser(report.console().env()))) {
+    try (LocalCluster cluster = start(plan, report.console())) {
       session.keeper(cluster).start();
       ClusterSession.awaitLeader(cluster);
       code = run(words, cluster, script, signals, report);
@@ -131,13 +132,14 @@ public final class WithClusterCommand extends Subcommand {
     return plan;
   }
 
-  private LocalCluster start(ClusterPlan plan, ClusterRegistry registry) {
+  private LocalCluster start(ClusterPlan plan, Console console) {
+    ClusterRegistry registry = ClusterRegistry.ofUser(console.env());
     registry.deleteAbandoned(Path.of(System.getProperty("java.io.tmpdir")));
     return LocalCluster.start(
         plan.in(ClusterDirectory.temporary(plan.name())),
         registry,
         JavaNodeProgram.small(),
-        program.preparation(Map.of()));
+        program.preparationIn(console.directory().toAbsolutePath()));
   }
 
   private int run(

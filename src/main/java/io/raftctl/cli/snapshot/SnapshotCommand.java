@@ -1,10 +1,13 @@
 package io.raftctl.cli.snapshot;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.AdminClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +17,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// `snapshot`: saves a live cluster's state, and makes new clusters of it.
 public final class SnapshotCommand extends Subcommand {
   private final PositionalParamSpec action =
-      syntax.choice("ACTION", List.of("save", "restore", "verify", "ls"), "");
+      syntax.choice("ACTION", List.of("save", "restore", "verify", "ls", "take"), "");
   private final PositionalParamSpec file =
       syntax.name("1", "0..1", "FILE", "The snapshot; - is standard input or output.");
   private final OptionSpec data =
@@ -44,6 +47,7 @@ public final class SnapshotCommand extends Subcommand {
       restore FILE|-  create the data directory of one node of a new cluster
       verify FILE|-   check every byte; exit code 1: the file is corrupt
       ls [DIR]        list the snapshots of a data directory (default: raftctl-data/1)
+      take            make each node store a snapshot on its own disk
 
     restore and verify also accept etcd snapshots.
 
@@ -72,6 +76,11 @@ public final class SnapshotCommand extends Subcommand {
     if (chosen.equals("ls")) {
       return files.list(name == null ? "raftctl-data/1" : name);
     }
+    if (chosen.equals("take")) {
+      return name == null
+          ? take(client.admin(report.console()), report)
+          : report.misused("snapshot take needs no file", "use 'snapshot save' for a backup");
+    }
     if (name == null) {
       return report.misused(
           "snapshot " + chosen + " needs a file", "see 'raftctl snapshot --help'");
@@ -83,6 +92,21 @@ public final class SnapshotCommand extends Subcommand {
       case "verify" -> files.verify(name);
       default -> restore(files, name, report);
     };
+  }
+
+  private static ExitCode take(AdminClient nodes, Report report) {
+    ExitCode result = ExitCode.DONE;
+    for (String node : nodes.status().ids()) {
+      try {
+        long index = nodes.storeSnapshot(node);
+        report.print(
+            "node %s has a snapshot at index %d".formatted(node, index),
+            JsonData.of("node", node).and("index", index));
+      } catch (ClusterException e) {
+        result = report.fail(e.after("node " + node + ": ").problem());
+      }
+    }
+    return result;
   }
 
   private ExitCode restore(SnapshotFiles files, String name, Report report) throws IOException {

@@ -87,6 +87,11 @@ public final class ReplyGate {
     this.endMachine = endMachine;
   }
 
+  /// The most ticks that a command may take; 0 for no limit.
+  public long ticksMax() {
+    return ticksMax;
+  }
+
   /// Records the result of a turn of the loop.
   ///
   /// @param term the term that this node leads, or 0

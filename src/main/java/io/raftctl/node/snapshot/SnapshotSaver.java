@@ -1,5 +1,7 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.api.health.Duty;
+import io.raftctl.node.duties.DutyState;
 import io.raftctl.node.space.FreeSpace;
 import io.raftctl.node.space.SpacePolicy;
 import io.raftctl.node.values.Cleaning;
@@ -18,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -41,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// remove the block's files. If a snapshot cannot be written, the log stays as it was, and the node
 /// tries again.
 public final class SnapshotSaver {
-  /// A requested snapshot or a block that could not be written is tried again after this time: 15 s
-  /// with the default heartbeat interval of 75 ms, which has 5 ticks.
+  /// A snapshot or a block that could not be written is tried again after this time: 15 s with the
+  /// default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int RETRY_TICKS = 1000;
 
   /// The interval of the work that no entry causes.
@@ -67,7 +70,7 @@ public final class SnapshotSaver {
     REPLACEMENT
   }
 
-  /// A requested snapshot could not be written, and none was written since.
+  /// A snapshot could not be written, and none was written since.
   ///
   /// @param wasCheckpoint if not, the failure says nothing about the space for one
   private record Failure(long retryTick, boolean wasCheckpoint) {}
@@ -88,6 +91,7 @@ public final class SnapshotSaver {
   private final SpacePolicy policy;
   private final SnapshotSchedule schedule;
   private final BlockOptions blockOptions;
+  private final DutyState duty;
 
   /// Null for a program, which has no commands that are known to free space.
   private final @Nullable StoreMachine keys;
@@ -105,6 +109,9 @@ public final class SnapshotSaver {
 
   private final List<CompletableFuture<Void>> defrags = new ArrayList<>();
   private final Queue<Repair> repairs = new ArrayDeque<>();
+
+  /// The callers of [#save] that wait for the next snapshot to begin.
+  private final List<CompletableFuture<Long>> saves = new ArrayList<>();
 
   private long ticks;
   private long nextUpkeepTick = UPKEEP_TICKS;
@@ -126,6 +133,7 @@ public final class SnapshotSaver {
     this.space = new FreeSpace(values.files().disk(), values.options());
     this.policy = new SpacePolicy(space, values);
     this.schedule = new SnapshotSchedule(storage, values, space, keys);
+    this.duty = environment.duties().add(Duty.SAVE_SNAPSHOTS);
     this.blockOptions = values.options().blocks();
     if (values.hasCopiedAtStart()) {
       requests.add(Request.CHECKPOINT);
@@ -159,6 +167,7 @@ public final class SnapshotSaver {
       completeFiles();
     } else if (requests.contains(Request.SNAPSHOT)
         || requests.contains(Request.SPACE)
+        || !saves.isEmpty()
         || schedule.isDue(isPeerCatchingUp)) {
       beginSnapshot(state);
     } else if (keys != null) {
@@ -201,6 +210,15 @@ public final class SnapshotSaver {
   /// one. Any thread may call this.
   public void want() {
     events.add(() -> requests.add(Request.SNAPSHOT));
+  }
+
+  /// Takes a snapshot of the entries that are applied by now. Any thread may call this.
+  ///
+  /// @return its last index. It fails with an [IOException] if the snapshot cannot be saved
+  public CompletableFuture<Long> save() {
+    CompletableFuture<Long> done = new CompletableFuture<>();
+    post(() -> saves.add(done));
+    return done;
   }
 
   /// Requests a snapshot if the newest one [is outdated][SnapshotSchedule#isOutdated].
@@ -334,16 +352,14 @@ public final class SnapshotSaver {
             schedule.fileBytes());
     policy.jobBegins(freesSpace);
     schedule.snapshotBegins();
+    List<CompletableFuture<Long>> callers = List.copyOf(saves);
+    saves.clear();
     state.accept(
         now -> {
           if (now == null) {
-            post(
-                () ->
-                    snapshotEnded(
-                        SnapshotJob.Result.failed(
-                            new IOException("the node is loading a snapshot")),
-                        isRequested,
-                        false));
+            var cause = new IOException("the state machine cannot provide its state now");
+            callers.forEach(done -> done.completeExceptionally(cause));
+            post(() -> snapshotEnded(SnapshotJob.Result.failed(cause), isRequested, false));
           } else {
             new SnapshotJob(
                     now,
@@ -352,16 +368,22 @@ public final class SnapshotSaver {
                     values,
                     space,
                     environment,
-                    result -> jobEnded(now, result, isRequested))
+                    result -> jobEnded(now, result, callers))
                 .start();
           }
         });
   }
 
   /// Called on the thread that saves.
-  private void jobEnded(AppliedState state, SnapshotJob.Result result, boolean isRequested) {
+  private void jobEnded(
+      AppliedState state, SnapshotJob.Result result, List<CompletableFuture<Long>> callers) {
     IOException cause = result.failure();
-    if (cause != null) {
+    if (cause == null) {
+      duty.succeeded();
+      callers.forEach(done -> done.complete(state.last().index()));
+    } else {
+      duty.failed(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+      callers.forEach(done -> done.completeExceptionally(cause));
       report.accept(
           "cannot write the snapshot at " + state.last().index() + ": " + cause.getMessage());
     }
@@ -372,7 +394,7 @@ public final class SnapshotSaver {
       space.restoreReserve();
     }
     space.measure();
-    post(() -> snapshotEnded(result, isRequested, SnapshotJob.allowsCheckpoint(state)));
+    post(() -> snapshotEnded(result, true, SnapshotJob.allowsCheckpoint(state)));
   }
 
   /// @param isRequested whether the snapshot is retried after a failure

@@ -1,6 +1,9 @@
 package io.raftctl.node.snapshot;
 
 import io.raftctl.api.NodeLog;
+import io.raftctl.api.health.Duty;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.duties.DutyState;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -52,15 +55,17 @@ public final class Snapshots {
       Executor loading,
       Transport transport,
       Consumer<Input> inbox,
-      NodeLog log) {
+      NodeLog log,
+      Duties duties) {
     public Environment(
         Executor saving,
         Executor moving,
         Executor loading,
         Transport transport,
         Consumer<Input> inbox,
-        NodeLog log) {
-      this(new JobQueue(saving), new JobQueue(moving), loading, transport, inbox, log);
+        NodeLog log,
+        Duties duties) {
+      this(new JobQueue(saving), new JobQueue(moving), loading, transport, inbox, log, duties);
     }
   }
 
@@ -72,6 +77,7 @@ public final class Snapshots {
   private final ReceivedStates received;
   private final IncomingLoader loader;
   private final Environment environment;
+  private final DutyState following;
 
   /// Peers that got a whole snapshot. If one starts from the beginning again, it may have found the
   /// snapshot damaged.
@@ -94,6 +100,7 @@ public final class Snapshots {
     this.store = storage.snapshots();
     this.values = values;
     this.environment = environment;
+    this.following = environment.duties.add(Duty.FOLLOW);
     this.saver =
         new SnapshotSaver(
             storage,
@@ -137,6 +144,11 @@ public final class Snapshots {
     for (Message.WithChunk message : work.receive()) {
       environment.moving.execute(() -> receiving(message, () -> receive(message)));
     }
+  }
+
+  /// The node has committed further entries, so it needs no snapshot from a peer any more.
+  public void advanced() {
+    following.succeeded();
   }
 
   /// Prevents further snapshots, and interrupts the one that is being written: it may be large, and
@@ -237,7 +249,9 @@ public final class Snapshots {
       report("a snapshot from node " + from + " is corrupt: " + e.getMessage());
       reportStored(from, message.chunk().snapshot(), 0);
     } catch (IOException | StorageException e) {
-      report("cannot store a snapshot from node " + from + ": " + e.getMessage());
+      String problem = "cannot store a snapshot from node " + from + ": " + e.getMessage();
+      report(problem);
+      following.failed("it " + problem);
       if (e instanceof NoRoomException) {
         received.noRoomFor(message.chunk());
         storage.log().removeSpares(); // The leader sends the chunk again.
@@ -255,6 +269,7 @@ public final class Snapshots {
   }
 
   private void reportReceived(NodeId leader, EntryId last) {
+    following.succeeded();
     environment.inbox.accept(new Input.SnapshotReceived(leader, last, received.members(last)));
   }
 

@@ -6,6 +6,7 @@ import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
 import io.raftctl.transport.grpc.RateLimitedLog;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +50,9 @@ public final class Connections {
   /// The number of pieces of long replies that are sent before all sockets are served again.
   private static final int PIECES_PER_TURN = 8;
 
+  /// A problem with a connection is reported for so long.
+  private static final int PROBLEM_SECONDS = 30;
+
   private static final int DRAIN_CHECK_MILLIS = 5;
 
   /// The bytes of the messages of etcd's services. Any thread may read them.
@@ -68,6 +72,15 @@ public final class Connections {
 
   /// The clients without a request in progress, in the order in which they became idle.
   private final SequencedSet<Connection> idle = new LinkedHashSet<>();
+
+  /// The limit for all connections together. A quarter of it is kept for guests, members and
+  /// operators.
+  private int openMax = Integer.MAX_VALUE;
+
+  /// The last reason for which a client was turned away or closed, and the second of that.
+  private String problem = "";
+
+  private int problemSecond;
 
   private int clients;
   private int operators;
@@ -128,7 +141,8 @@ public final class Connections {
   }
 
   private boolean takeClientPlace(Connection connection) {
-    Hold hold = clients < clientsMax ? tryTake(Share.CONNECTIONS, connection) : null;
+    boolean isFree = clients < Math.min(clientsMax, openMax - openMax / 4);
+    Hold hold = isFree ? tryTake(Share.CONNECTIONS, connection) : null;
     if (hold != null) {
       move(connection, Place.CLIENT, hold);
     }
@@ -136,10 +150,10 @@ public final class Connections {
   }
 
   private boolean takeGuestPlace(Connection connection) {
-    log.log(
-        "the limit of %d connections of clients is reached; idle ones are closed to make room"
-            .formatted(clients));
-    Hold hold = guests.size() < GUESTS_MAX ? tryTake(Share.ALLOWANCE, connection) : null;
+    noteProblem("the limit of %d connections of clients is reached".formatted(clients));
+    log.log(problem + "; idle ones are closed to make room");
+    boolean isFree = guests.size() < GUESTS_MAX && open.size() <= openMax;
+    Hold hold = isFree ? tryTake(Share.ALLOWANCE, connection) : null;
     while (hold == null && !guests.isEmpty()) {
       evict(guests.getFirst());
       hold = tryTake(Share.ALLOWANCE, connection);
@@ -148,6 +162,34 @@ public final class Connections {
       move(connection, Place.GUEST, hold);
     }
     return hold != null;
+  }
+
+  /// Limits the number of all connections. If there are more, the oldest clients are closed.
+  public void limitTo(int connectionsMax) {
+    openMax = connectionsMax;
+    if (open.size() > openMax) {
+      noteProblem("it has closed connections of clients to keep %d at most".formatted(openMax));
+      open.stream()
+          .filter(connection -> connection.place != Place.MEMBER)
+          .limit(open.size() - openMax + openMax / 8)
+          .toList()
+          .forEach(this::evict);
+    }
+  }
+
+  void acceptFailed(IOException cause) {
+    noteProblem(String.valueOf(cause.getMessage()));
+    log.log("cannot accept a connection: " + problem);
+  }
+
+  private void noteProblem(String text) {
+    problem = text;
+    problemSecond = seconds;
+  }
+
+  /// The reason why a client was recently turned away or closed; empty if none was.
+  public String recentProblem() {
+    return seconds - problemSecond < PROBLEM_SECONDS ? problem : "";
   }
 
   private @Nullable Hold tryTake(Share share, Connection connection) {

@@ -5,13 +5,16 @@ import io.raftctl.api.NodeLog;
 import io.raftctl.node.Answer;
 import io.raftctl.service.RequestException;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.LargeDeletions;
 import io.raftctl.store.ReadableText;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,7 +27,6 @@ final class ExpensiveRequests {
   private static final int LARGE_WRITE_BYTES = 1 << 20;
   private static final int LARGE_REPLY_BYTES = 4 << 20;
   private static final int LARGE_REPLY_KEYS = 10_000;
-  private static final int LARGE_DELETION_KEYS = 1_000;
 
   private static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
   private static final int LINES_MAX = 5;
@@ -61,11 +63,17 @@ final class ExpensiveRequests {
   private final NodeLog log;
   private final LongSupplier nanos;
   private final Executor background;
+  private final LongFunction<OptionalLong> indexOfDeletion;
   private final Reason deletion = new Reason("large deletion");
   private final Reason large = new Reason("large request");
   private final Reason slow = new Reason("slow request");
 
-  ExpensiveRequests(NodeLog log, LongSupplier nanos, Executor background) {
+  ExpensiveRequests(
+      NodeLog log,
+      LongSupplier nanos,
+      Executor background,
+      LongFunction<OptionalLong> indexOfDeletion) {
+    this.indexOfDeletion = indexOfDeletion;
     this.log = log;
     this.nanos = nanos;
     this.background = background;
@@ -86,7 +94,7 @@ final class ExpensiveRequests {
                           client.get(),
                           request,
                           bytes,
-                          result == null ? "failed" : outcome(result),
+                          result == null ? "failed" : outcome(result) + atIndex(result),
                           took));
             });
   }
@@ -117,7 +125,7 @@ final class ExpensiveRequests {
   }
 
   private @Nullable Reason reason(long writtenBytes, @Nullable Result result, long tookNanos) {
-    if (result != null && deleted(result) >= LARGE_DELETION_KEYS) {
+    if (result != null && deleted(result) >= LargeDeletions.KEYS_MIN) {
       return deletion;
     }
     if (writtenBytes >= LARGE_WRITE_BYTES
@@ -168,6 +176,14 @@ final class ExpensiveRequests {
     String size = bytes == 0 ? "" : " (" + Amounts.bytes(bytes) + ")";
     return "%s: %s%s: %s after %d ms"
         .formatted(client, RequestException.oneLine(action), size, outcome, tookNanos / 1_000_000);
+  }
+
+  private String atIndex(Result result) {
+    OptionalLong index =
+        deleted(result) < LargeDeletions.KEYS_MIN
+            ? OptionalLong.empty()
+            : indexOfDeletion.apply(result.revision());
+    return index.isPresent() ? " at index " + index.getAsLong() : "";
   }
 
   private static String outcome(Answer answer) {

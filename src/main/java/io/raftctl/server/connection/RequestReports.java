@@ -14,11 +14,13 @@ import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.Collection;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Counts and times the requests of all ports, and logs denials and the acts of operators. Any
@@ -46,8 +48,14 @@ public final class RequestReports {
   }
 
   public RequestReports(NodeLog log) {
+    this(log, _ -> OptionalLong.empty());
+  }
+
+  /// @param indexOfDeletion by its revision; it may wait
+  public RequestReports(NodeLog log, LongFunction<OptionalLong> indexOfDeletion) {
     this.log = log;
-    this.expensive = new ExpensiveRequests(log, System::nanoTime, Thread::startVirtualThread);
+    this.expensive =
+        new ExpensiveRequests(log, System::nanoTime, Thread::startVirtualThread, indexOfDeletion);
     this.denials = new RateLimitedLog(log::warn, DENIALS_MAX);
   }
 

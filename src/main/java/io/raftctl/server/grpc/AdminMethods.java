@@ -6,6 +6,7 @@ import static io.raftctl.security.ClientRole.READ;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.node.program.StateDigests;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.ChangeMembersReply;
 import io.raftctl.proto.v1.ChangeMembersRequest;
@@ -91,6 +92,10 @@ public final class AdminMethods {
               .from(request.getFirstIndex(), Math.max(0, request.getCountMax()));
       reply.setFirstIndex(slice.first()).setFirstReply(slice.firstReply());
       Arrays.stream(slice.hashes()).forEach(reply::addHashes);
+    }
+    StateDigests digests = served.node().stateDigests();
+    if (digests != null) {
+      reply.putAllStates(digests.recent());
     }
     return reply.build();
   }

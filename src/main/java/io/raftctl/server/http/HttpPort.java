@@ -2,12 +2,14 @@ package io.raftctl.server.http;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.server.connection.Connections;
+import io.raftctl.server.connection.ListeningChannel;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
@@ -41,7 +43,7 @@ public final class HttpPort implements AutoCloseable {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(io.group())
-            .channel(NioServerSocketChannel.class)
+            .channelFactory((ChannelFactory<ServerChannel>) () -> new ListeningChannel(connections))
             .option(ChannelOption.AUTO_READ, false) // Connections wait until the start.
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {

@@ -97,7 +97,7 @@ final class ClusterEvents {
         readNewNodes();
         Thread.sleep(request.follows() ? request.purpose().pauseMillis() : END_PAUSE_MILLIS);
         ended = !request.follows() && isRead();
-        long upTo = ended ? Long.MAX_VALUE : upToMicros();
+        long upTo = ended ? Long.MAX_VALUE : mayWait() ? 0 : upToMicros();
         if (upTo > 0) {
           reader.take(take(upTo), Math.min(upTo, clockMicros.getAsLong()));
         }
@@ -118,6 +118,13 @@ final class ClusterEvents {
         Thread.ofPlatform().daemon().name("events of " + reading.node).start(reading::run);
       }
     }
+  }
+
+  /// The merge would date the old events of a late node by its answer. So a reader that does not
+  /// follow waits for all nodes, as long as their events fit.
+  private synchronized boolean mayWait() {
+    return !request.follows()
+        && readings.keySet().stream().allMatch(node -> merge.waiting(node.value()) <= WAITING_MAX);
   }
 
   private synchronized boolean isRead() {

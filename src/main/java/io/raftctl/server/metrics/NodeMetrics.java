@@ -102,6 +102,16 @@ public final class NodeMetrics {
                 .progress()
                 .followers()
                 .forEach((peer, it) -> sample.call((double) it.lag(), peer.value())));
+    table.gauge(
+        "raftctl_duty_failing_seconds",
+        "How long a duty of the node has been failing or behind",
+        "duty",
+        sample ->
+            served
+                .node()
+                .duties()
+                .reports()
+                .forEach(it -> sample.call(it.millis() / 1e3, it.duty().word())));
     table.histogram(
         "raftctl_log_sync_duration_seconds", "Fsyncs of the write-ahead log", counters.syncs());
     table.gauge("raftctl_term", "The current term", () -> status().term());

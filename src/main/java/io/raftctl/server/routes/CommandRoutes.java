@@ -165,6 +165,13 @@ public final class CommandRoutes {
                     "application/octet-stream", 400 << 10, to -> write(state, to)));
   }
 
+  /// Stores such a snapshot on this node's disk.
+  public CompletableFuture<RouteResponse> storeSnapshot(RouteRequest request, Caller caller) {
+    return commands
+        .storeSnapshot(caller.withTimeout(request.json("timeoutMillis").timeout()))
+        .thenApply(index -> RouteResponse.ok(Map.of("index", index)));
+  }
+
   private void write(AppliedState state, OutputStream target) throws IOException {
     SnapshotHeader header =
         new SnapshotHeader(state.last(), served.cluster(), state.configuration());

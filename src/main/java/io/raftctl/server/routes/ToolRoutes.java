@@ -3,6 +3,7 @@ package io.raftctl.server.routes;
 import static io.raftctl.server.http.HttpProblems.line;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.health.DutyReport;
 import io.raftctl.node.Lifecycle;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.server.http.RouteRequest;
@@ -10,6 +11,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import java.util.List;
+import java.util.Optional;
 
 /// The routes for tools and probes on the operators' port. Most answer with one line of text.
 public final class ToolRoutes {
@@ -50,6 +52,10 @@ public final class ToolRoutes {
     String corruption = served.node().corruption();
     String damage = corruption.isEmpty() ? "" : "; " + corruption;
     if (lifecycle.isReady(status)) {
+      Optional<DutyReport> obstacle = served.node().obstacle();
+      if (obstacle.isPresent()) {
+        return line(503, "this node " + obstacle.get().text() + damage);
+      }
       String disk = status.diskFull() ? "; the disk of this node is full" : "";
       String memory =
           status.memoryFull() ? "; the memory of this node is full or at its quota" : "";

@@ -6,13 +6,12 @@ import io.raftctl.api.health.Measurements;
 import io.raftctl.api.health.NodeHealth;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeCounters;
-import io.raftctl.node.ProgressMonitor;
 import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.transport.MessageCounts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,16 +36,19 @@ public final class HealthService {
   private final ServedNode served;
   private final PeerHealth peers;
   private final long quotaBytes;
+  private final LongSupplier retransmittedPercent;
   private final Supplier<List<Measurements.Certificate>> certificates;
 
   public HealthService(
       ServedNode served,
       PeerHealth peers,
       long quotaBytes,
+      LongSupplier retransmittedPercent,
       Supplier<List<Measurements.Certificate>> certificates) {
     this.served = served;
     this.peers = peers;
     this.quotaBytes = quotaBytes;
+    this.retransmittedPercent = retransmittedPercent;
     this.certificates = certificates;
   }
 
@@ -66,7 +69,8 @@ public final class HealthService {
     return served.members().keySet().stream().filter(id -> !id.equals(served.id())).toList();
   }
 
-  private List<NodeHealth> ask(List<NodeId> nodes) {
+  /// Waits for the reports of these nodes, and leaves out those that give none in time.
+  List<NodeHealth> ask(List<NodeId> nodes) {
     List<CompletableFuture<Optional<NodeHealth>>> requests =
         nodes.stream().map(peers::ask).toList();
     return requests.stream().flatMap(request -> request.join().stream()).toList();
@@ -78,7 +82,6 @@ public final class HealthService {
     KeyValueStore store = served.store();
     KeySpace keys =
         Objects.requireNonNullElse(store == null ? null : store.keySpace(), KeySpace.EMPTY);
-    ExecMachine program = served.program();
     NodeCounters counters = node.counters();
     SnapshotSaver saver = node.saver();
     var space =
@@ -101,28 +104,28 @@ public final class HealthService {
             ServedNode.texts(members.voters()),
             ServedNode.texts(members.outgoing()),
             !keys.alarms().isEmpty(),
-            program != null && program.health().fails(),
+            node.duties().reports(),
             space,
-            counters.progress().measure(node.blockedFor()),
+            counters.progress().measure(retransmittedPercent.getAsLong()),
             others().stream().map(id -> peer(id, ahead.get(id))).toList(),
             certificates.get()));
   }
 
   private Measurements.Peer peer(NodeId id, @Nullable Long clockAheadMillis) {
-    ProgressMonitor.Follower follower =
-        served
-            .node()
-            .counters()
-            .progress()
-            .followers()
-            .getOrDefault(id, new ProgressMonitor.Follower(0, false, 0, 0));
+    MessageCounts traffic = served.traffic();
+    long now = served.node().clock().steadyNanos();
+    var link =
+        new Measurements.Link(
+            traffic.linkFailure(id),
+            clockAheadMillis,
+            traffic.of(id).history().latePercent(now),
+            traffic.of(id).history().recentRestarts(now));
+    Map<NodeId, Measurements.Replication> followers =
+        served.node().counters().progress().followers();
     return new Measurements.Peer(
         id.value(),
         String.valueOf(served.addressOf(id)),
-        served.traffic().linkFailure(id),
-        clockAheadMillis,
-        follower.lag(),
-        follower.isSilent(),
-        follower.stalledMillis());
+        link,
+        followers.getOrDefault(id, Measurements.Replication.NONE));
   }
 }

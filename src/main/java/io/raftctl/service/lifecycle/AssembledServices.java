@@ -1,6 +1,7 @@
 package io.raftctl.service.lifecycle;
 
 import io.raftctl.api.NodeLog;
+import io.raftctl.api.health.NodeHealth;
 import io.raftctl.node.Node;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
@@ -10,6 +11,7 @@ import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
 import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.FindingLog;
+import io.raftctl.service.admin.Handover;
 import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.Peers;
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// The service layer of a node, wired once for production and for the simulator. It is given its
 /// connections, its threads and its random numbers.
 public final class AssembledServices {
+  private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(2);
+
   /// @param operationsMax as in [Admission]
   /// @param requestBytesMax as in [Admission]
   /// @param progressInterval how often quiet watches get the newest revision, if they want it
@@ -130,13 +134,24 @@ public final class AssembledServices {
     new DirectoryWatch(served.node(), background).start();
     new TokenExpiry(commands, served::clusterMillis, background).start();
     identities.start(background);
-    new FindingLog(health::own, log).start(background);
+    checkHealthLater(new FindingLog(log), new Handover(served.node(), health, log));
     if (store != null) {
       store.start(settings.retention, settings.progressInterval);
       store.startRepairs(log);
       store.startUpkeep(settings.upkeep, log::warn);
       users.start();
     }
+  }
+
+  private void checkHealthLater(FindingLog findings, Handover handover) {
+    environment.background.after(
+        HEALTH_INTERVAL,
+        () -> {
+          NodeHealth own = health.own();
+          findings.check(own);
+          handover.check(own);
+          checkHealthLater(findings, handover);
+        });
   }
 
   private void leave(Expulsion reason) {

@@ -121,7 +121,7 @@ public final class PeerAdmission implements PeerCheck {
     }
     return caller == null || isCertified(caller, sender)
         ? null
-        : other("its certificate is that of " + caller);
+        : other(PeerRefusal.OTHER_CERTIFICATE + caller);
   }
 
   /// Whether the certificate is that of the node. A certificate without the name of a node or

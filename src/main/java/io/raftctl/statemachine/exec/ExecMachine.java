@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A program as the replicated state machine.
 ///
-/// The program gets one request at a time. This class sets no time limit, because nodes could then
-/// disagree about a command: the package `node.reply` decides for all nodes which command is
-/// skipped. When the program ends, its state is lost. The next call starts it again, and the caller
-/// applies the commands again. The pause before a start doubles, up to 10 seconds. After a run of
-/// at least 10 seconds that applied new entries, there is no pause.
+/// The program gets one request at a time. The package `node.program` has the time limits, and
+/// `node.reply` decides for all nodes which command is skipped. When the program ends, its state is
+/// lost. The next call starts it again, and the caller applies the commands again. The pause before
+/// a start doubles, up to 10 seconds. After a run of at least 10 seconds that applied new entries,
+/// there is no pause.
 ///
 /// One thread calls the methods of [ExternalMachine], except those that any thread may call.
 public final class ExecMachine implements ExternalMachine {
@@ -174,7 +174,10 @@ public final class ExecMachine implements ExternalMachine {
 
   @Override
   public void awaitReady() {
-    started();
+    Program running = started();
+    if (running.ended()) {
+      throw stateLost(running, new ProgramEndedException(running.howItEnded()), " between calls");
+    }
   }
 
   @Override
@@ -190,6 +193,7 @@ public final class ExecMachine implements ExternalMachine {
     if (before != null) {
       health.differs(
           log,
+          "its reply to entry %d has changed in a replay".formatted(index),
           "in a replay, it replied '%s' to entry %d, but '%s' the first time"
               .formatted(replies.text(index), index, before));
     }
@@ -205,14 +209,7 @@ public final class ExecMachine implements ExternalMachine {
 
   @Override
   public void idle() {
-    Program running = program;
-    if (running == null) {
-      started();
-    } else if (running.ended()) {
-      throw stateLost(running, "it ended between two commands");
-    } else {
-      health.idle();
-    }
+    health.idle();
   }
 
   @Override
@@ -221,7 +218,12 @@ public final class ExecMachine implements ExternalMachine {
     if (!changed && base != null) {
       return base;
     }
-    return new ExecState(ask(0, JsonlDialect::save));
+    Program running = started();
+    try {
+      return new ExecState(JsonlDialect.save(running));
+    } catch (ProgramEndedException e) {
+      throw stateLost(running, e, ", at a snapshot");
+    }
   }
 
   @Override
@@ -261,58 +263,53 @@ public final class ExecMachine implements ExternalMachine {
     try {
       return question.put(running);
     } catch (ProgramEndedException e) {
-      throw stateLost(running, e.getMessage() + (index == 0 ? "" : ", at entry " + index));
+      throw stateLost(running, e, index == 0 ? "" : ", at entry " + index);
     } finally {
       health.answered();
     }
   }
 
-  /// The running program. If there is none, starts it, and tries again until a start succeeds or
-  /// the node stops.
+  /// The running program. If there is none, it makes one attempt to start it.
   private Program started() {
     Program running = program;
-    while (running == null) {
-      pause();
-      Program fresh = null;
-      try {
-        fresh = begun;
-        begun = null;
-        fresh = fresh == null ? Program.start(settings, log) : fresh;
-        program = fresh;
-        startedNanos = System.nanoTime();
-        if (closed) {
-          throw new ProgramEndedException("the node stops");
-        }
-        fresh.awaitReady(); // The start does not count as the time of a command.
-        if (isJsonl) {
-          greet(fresh);
-        }
-        running = fresh;
-        health.started(fresh::pid);
-      } catch (ProgramEndedException e) {
-        recordEnd(fresh, String.valueOf(e.getMessage()));
-      }
+    if (running != null) {
+      return running;
     }
-    return running;
+    pause();
+    Program fresh = begun;
+    begun = null;
+    try {
+      fresh = fresh == null ? Program.start(settings, log) : fresh;
+      program = fresh;
+      startedNanos = System.nanoTime();
+      if (closed) {
+        throw new ProgramEndedException("the node stops");
+      }
+      fresh.awaitReady(); // The start does not count as the time of a command.
+      if (isJsonl) {
+        greet(fresh);
+      }
+      health.started(fresh::pid);
+      return fresh;
+    } catch (ProgramEndedException e) {
+      throw stateLost(fresh, e, "");
+    }
   }
 
   private void greet(Program fresh) throws ProgramEndedException {
-    health.asked(0);
-    try {
-      features = JsonlDialect.greet(fresh, settings);
-      greeted = true;
-      if (base != null) {
-        JsonlDialect.restore(fresh, base.text());
-      }
-    } finally {
-      health.answered();
+    features = JsonlDialect.greet(fresh, settings);
+    greeted = true;
+    if (base != null) {
+      JsonlDialect.restore(fresh, base.text());
     }
   }
 
-  private MachineLostException stateLost(Program running, String why) {
-    recordEnd(running, why);
+  /// @param when follows the reason
+  private MachineLostException stateLost(
+      @Nullable Program ended, ProgramEndedException cause, String when) {
+    recordEnd(ended, cause.getMessage() + when);
     changed = false;
-    return new MachineLostException(why);
+    return new MachineLostException(cause.reason() + when);
   }
 
   /// Records the end of a program, and plans the pause before the next start.

@@ -24,6 +24,7 @@ public final class Health {
   private boolean down = true;
   private boolean silenceReported;
   private String difference = "";
+  private String differenceWithoutReplies = "";
 
   /// @param process supplies the id of the process that answers
   synchronized void started(LongSupplier process) {
@@ -60,24 +61,27 @@ public final class Health {
 
   /// Records that replies differ. Only the first difference counts, because the later ones follow
   /// from it.
-  public void differs(Consumer<String> log, String what) {
+  ///
+  /// @param summary quotes no reply
+  public void differs(Consumer<String> log, String summary, String what) {
     synchronized (this) {
       if (!difference.isEmpty()) {
         return;
       }
       difference = what;
+      differenceWithoutReplies = summary;
     }
     log.accept("replies differ: " + what + "; the program is not deterministic");
   }
 
-  /// Whether a difference was found.
-  public synchronized boolean differs() {
-    return !difference.isEmpty();
+  /// The summary of the first difference; empty if there is none.
+  public synchronized String difference() {
+    return differenceWithoutReplies;
   }
 
-  /// Whether the program does not run, or has not answered for too long.
+  /// Whether the program has ended and does not run again yet, or has not answered for too long.
   public synchronized boolean fails() {
-    return down || silent();
+    return (down && ends > 0) || silent();
   }
 
   /// Logs once that the program does not answer, or that it answers again.

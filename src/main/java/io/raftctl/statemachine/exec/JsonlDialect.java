@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonStringWriter;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.statemachine.NoStateException;
 import io.raftctl.statemachine.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -49,8 +50,14 @@ final class JsonlDialect {
     return reply(program.ask(bytes(command(message("query"), command))), "the query");
   }
 
+  /// @throws NoStateException if the answer is invalid
   static String save(Program program) throws ProgramEndedException {
-    return text(ask(program, message("snapshot")), "state");
+    ProgramOutput answer = program.ask(bytes(message("snapshot")));
+    try {
+      return text(oneObject(answer), "state");
+    } catch (ProgramEndedException e) {
+      throw new NoStateException(e.reason());
+    }
   }
 
   /// Restores a state from [#save]. The program has not run any command yet.
@@ -108,7 +115,10 @@ final class JsonlDialect {
 
   private static JsonObject ask(Program program, JsonStringWriter message)
       throws ProgramEndedException {
-    ProgramOutput answer = program.ask(bytes(message));
+    return oneObject(program.ask(bytes(message)));
+  }
+
+  private static JsonObject oneObject(ProgramOutput answer) throws ProgramEndedException {
     if (answer.lines() != 1) {
       throw new ProgramEndedException(
           "it answered with " + answer.lines() + " lines instead of one");
@@ -128,7 +138,7 @@ final class JsonlDialect {
       return JsonParser.object().from(text);
     } catch (JsonParserException e) {
       String front = text.substring(0, Math.min(QUOTED_MAX, text.length()));
-      throw new ProgramEndedException("its answer is no JSON object: " + front);
+      throw new ProgramEndedException("its answer is no JSON object", front);
     }
   }
 }

@@ -261,7 +261,7 @@ final class Program implements AutoCloseable {
     }
   }
 
-  private String howItEnded() {
+  String howItEnded() {
     if (closed) {
       return "this node ended it";
     }
@@ -276,9 +276,9 @@ final class Program implements AutoCloseable {
     }
   }
 
-  /// Whether the process is gone.
+  /// Whether the process is gone, or was given up.
   boolean ended() {
-    return !process.isAlive();
+    return closed || !process.isAlive();
   }
 
   /// Reads the output that is available now.

@@ -2,6 +2,7 @@ package io.raftctl.statemachine.session;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.ExternalMachine;
+import io.raftctl.statemachine.MachineCall;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
@@ -22,6 +23,7 @@ public final class SessionMachine {
   private final StateMachine machine;
   private final SessionLimits limits;
   private ReplyRule replyRule = (at, reply) -> reply.get();
+  private MachineCall.Runner calls = MachineCall.Runner.DIRECT;
   private SessionTable table;
   private AccessTable access = AccessTable.EMPTY;
   private long term;
@@ -48,6 +50,11 @@ public final class SessionMachine {
   /// Sets the rule that decides about each reply.
   public void replyRule(ReplyRule decides) {
     replyRule = decides;
+  }
+
+  /// Sets the runner of all calls to an [ExternalMachine].
+  public void runCallsBy(MachineCall.Runner runner) {
+    calls = runner;
   }
 
   /// Applies a committed entry. A request of a session does not run again if it is repeated.
@@ -112,12 +119,16 @@ public final class SessionMachine {
   }
 
   private RequestState.Applied run(LogPosition at, byte[] command) {
-    if (at.term() != term && machine instanceof ExternalMachine external) {
+    Supplier<Reply> call = () -> machine.apply(at.index(), command);
+    if (!(machine instanceof ExternalMachine external)) {
+      return new RequestState.Applied(at, replyRule.reply(at, call));
+    }
+    if (at.term() != term) {
       term = at.term();
       external.termBegins(term);
     }
     return new RequestState.Applied(
-        at, replyRule.reply(at, () -> machine.apply(at.index(), command)));
+        at, replyRule.reply(at, () -> calls.run(MachineCall.COMMAND, call)));
   }
 
   private RequestState.Applied change(LogPosition at, AccessChange change) {
@@ -145,7 +156,12 @@ public final class SessionMachine {
 
   /// The current state, which another thread may save while this machine continues.
   public State state() {
-    return new State(machine.state(), table.copy(), access);
+    return new State(machineState(), table.copy(), access);
+  }
+
+  /// The same without the sessions and the tokens.
+  public StateMachine.State machineState() {
+    return calls.run(MachineCall.SNAPSHOT, machine::state);
   }
 
   /// Reads the output of [StateMachine.State], on any thread; changes nothing.
@@ -204,7 +220,20 @@ public final class SessionMachine {
   /// See [ExternalMachine#awaitReady].
   public void awaitReady() {
     if (machine instanceof ExternalMachine external) {
-      external.awaitReady();
+      var _ =
+          calls.run(
+              MachineCall.START,
+              () -> {
+                external.awaitReady();
+                return true;
+              });
+    }
+  }
+
+  /// See [ExternalMachine#discardState]. Any thread may call it.
+  public void endProgram() {
+    if (machine instanceof ExternalMachine external) {
+      external.discardState();
     }
   }
 
@@ -217,7 +246,8 @@ public final class SessionMachine {
 
   /// Answers a command that only reads.
   public Reply query(byte[] command) {
-    return machine.query(command);
+    awaitReady();
+    return calls.run(MachineCall.QUERY, () -> machine.query(command));
   }
 
   /// The state of a request; see [SessionTable#requestState].

@@ -43,6 +43,13 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
     return new UserProgram(List.of("sh", "-c", reset + script), variables, Path.of(""));
   }
 
+  /// The same script, but it runs in another directory.
+  public static String inDirectory(String script, Path directory) {
+    return OperatingSystem.WINDOWS.isCurrent()
+        ? "cd /d \"%s\" && %s".formatted(directory, script)
+        : "cd '%s' || exit; %s".formatted(directory.toString().replace("'", "'\\''"), script);
+  }
+
   /// A script that ends with exit code 127 if its program does not exist, also on Windows.
   public static UserProgram ofTrial(String script) {
     String code = OperatingSystem.WINDOWS.isCurrent() ? " & if errorlevel 9009 exit 127" : "";

@@ -285,7 +285,11 @@ public final class GrpcTransport implements Transport, PeerConnections, AutoClos
     if (NodeRefusal.is(refusal)) {
       RefusalKind kind =
           NodeRefusal.kind(refusal).orOfEarlierRelease(reason, sender.greeting.get().id());
-      traffic.linkFailed(peer, new LinkFailure(LinkFailure.Cause.IDENTITY, reason));
+      var cause =
+          reason.startsWith(PeerRefusal.OTHER_CERTIFICATE)
+              ? LinkFailure.Cause.CERTIFICATE
+              : LinkFailure.Cause.IDENTITY;
+      traffic.linkFailed(peer, new LinkFailure(cause, reason));
       observer.contacted(peer, new Response(address, greeting, new PeerRefusal(kind, reason)));
       return;
     }

@@ -17,6 +17,7 @@ import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.transport.Greeting;
+import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.grpc.bypass.Bypass;
 import io.raftctl.transport.grpc.bypass.PeerWriter;
@@ -471,7 +472,10 @@ final class PeerLane {
           if (arrived.getClockMillis() != 0) {
             transport.traffic.clocks().add(peer, arrived.getClockMillis(), time, System.nanoTime());
           }
-          transport.traffic.of(peer).roundTrips().add(time.toNanos());
+          MessageCounts.OfPeer counts = transport.traffic.of(peer);
+          counts.roundTrips().add(time.toNanos());
+          long process = peerGreeting == null ? 0 : peerGreeting.process();
+          counts.history().answered(process, time, System.nanoTime());
         }
         contact.answered(reached);
 

@@ -48,6 +48,10 @@ class ClusterHealthTest {
               .and("voters", new JsonArray(IDS))
               .and("peers", new JsonArray(peers));
       changed(json, id, changes);
+      if (json.has("duty")) { // Otherwise the report has the form of release 0.6.0.
+        json.put("millis", 7_000);
+        json.put("duties", new JsonArray(List.of(new JsonObject(json))));
+      }
       json.put("space", new JsonObject(json));
       json.put("progress", new JsonObject(json));
       nodes.add(new NodeHealth(NodeReport.of(json), Measurements.of(json)));
@@ -65,7 +69,7 @@ class ClusterHealthTest {
             parts[1],
             parts[1].equals("failure")
                 ? JsonData.of("cause", parts[2])
-                : JsonParser.any().from(parts[2]));
+                : parts[1].equals("duty") ? parts[2] : JsonParser.any().from(parts[2]));
       }
     }
     return json;
@@ -94,6 +98,17 @@ class ClusterHealthTest {
           1>3.failure=identity | 0 | wrong-identity | Keep all data
           2>3.failure=timeout | 0 | one-way-link | Node 2 cannot reach node 3
           2>3.failure=timeout 3>2.failure=timeout | 0 | unreachable | fails too
+          1>3.behindMillis=9000 | 0 | lagging-follower | has not kept up for 9 s
+          1>3.recentRestarts=3 2>3.recentRestarts=4 | 1 | frequent-restarts | restarted 3 times
+          1>3.latePercent=40 1.retransmittedPercent=9 | 0 | packet-loss | 40% were late
+          2>1.failure=certificate 2>3.failure=certificate | 0 | wrong-certificate | Give node 2
+          2.diskFull=true 2.freeBytes=2147483648 | 0 | disk-full | although 2.0GiB are free
+          3.duty=run 3.slowSyncMillis=300 1>3.behindMillis=4000 | 0 | not-running | Node 3 did not
+          3.duty=run | 0 | not-running | for 7 s of the last 10 s
+          2.duty=save-snapshots 2.error="denied" | 1 | snapshots-fail | snapshots for 7 s: denied
+          2.duty=follow 2.error="denied" 1>2.stalledMillis=5000 | 0 | stalled-follower | denied
+          2.duty=accept-connections 2.error="full" | 1 | connection-limit | open files
+          2.duty=agree 2.error="entry7" | 1 | program-diverges | entry7
           3.slowSyncMillis=300 | 1 | slow-disk | 300 ms
           3.blockedMillis=9000 | 0 | slow-disk | for 9 s
           1>3.stalledMillis=5000 | 0 | stalled-follower | 1472 db'
@@ -113,6 +128,28 @@ class ClusterHealthTest {
     assertThat(health.findings().getFirst().toString()).contains(text);
     assertThat(health.quorum().writesWork() ? health.quorum().failureTolerance() : -1)
         .isEqualTo(tolerance);
+  }
+
+  @Test
+  void lateAnswersOrRetransmissionsAloneAreNoPacketLoss() throws JsonParserException {
+    assertThat(health("1>3.latePercent=40 2.retransmittedPercent=9").findings()).isEmpty();
+  }
+
+  @Test
+  void refusalWithoutALostDiskGetsNoAdviceToRejoin() throws JsonParserException {
+    assertThat(health("1>3.failure=identity").findings().toString()).doesNotContain("--rejoin");
+  }
+
+  @Test
+  void dutiesAreAlsoInTheFieldsOfRelease06() throws JsonParserException {
+    JsonObject json = health("1.duty=apply").nodes().getFirst().measurements().json();
+
+    assertThat(json.getObject("progress"))
+        .containsEntry("applyStalledMillis", 7_000L)
+        .containsEntry("commitStalledMillis", 0L)
+        .containsEntry("blockedMillis", 0L);
+    assertThat(health("1.duty=run-program").nodes().getFirst().measurements().json())
+        .containsEntry("programFails", true);
   }
 
   @Test

@@ -224,7 +224,8 @@ class HealthSimulationTest {
         node.traffic().linkFailed(peer, LinkFailure.NO_ANSWER);
       }
     }
-    return new HealthService(node, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, List::of)
+    return new HealthService(
+            node, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, () -> 0, List::of)
         .own();
   }
 }

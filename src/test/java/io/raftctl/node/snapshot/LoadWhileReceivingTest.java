@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.node.InlineApplier;
 import io.raftctl.node.PendingRequests;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
@@ -64,7 +66,14 @@ class LoadWhileReceivingTest {
     SessionMachine machine = new SessionMachine(keys, new SessionTable(SessionLimits.DEFAULT));
     applier = new InlineApplier(machine, new PendingRequests(), storage.recover(machine, values));
     var threads =
-        new Snapshots.Environment(Runnable::run, Runnable::run, loading, _ -> {}, _ -> {}, _ -> {});
+        new Snapshots.Environment(
+            Runnable::run,
+            Runnable::run,
+            loading,
+            _ -> {},
+            _ -> {},
+            _ -> {},
+            new Duties(NodeClock.SYSTEM));
     snapshots = new Snapshots(SELF, storage, machine, values, threads);
   }
 

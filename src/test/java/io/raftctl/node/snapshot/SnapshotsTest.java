@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.values.TestValues;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -60,7 +62,13 @@ class SnapshotsTest {
             machine,
             TestValues.of(store),
             new Snapshots.Environment(
-                Runnable::run, Runnable::run, _ -> {}, _ -> {}, inbox::add, lines::add));
+                Runnable::run,
+                Runnable::run,
+                _ -> {},
+                _ -> {},
+                inbox::add,
+                lines::add,
+                new Duties(NodeClock.SYSTEM)));
 
     /// A state of some size.
     AppliedState state(long index) {

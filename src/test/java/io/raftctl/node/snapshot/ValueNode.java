@@ -7,6 +7,8 @@ import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.InlineApplier;
 import io.raftctl.node.PendingRequests;
+import io.raftctl.node.duties.Duties;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.values.ValueOptions;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Entry;
@@ -96,7 +98,13 @@ final class ValueNode {
     applier = new InlineApplier(machine, new PendingRequests(), storage.recover(machine, values));
     var threads =
         new Snapshots.Environment(
-            background::add, background::add, _ -> {}, sent::addAll, inbox::add, lines::add);
+            background::add,
+            background::add,
+            _ -> {},
+            sent::addAll,
+            inbox::add,
+            lines::add,
+            new Duties(NodeClock.SYSTEM));
     snapshots = new Snapshots(SELF, storage, machine, values, threads);
   }
 

@@ -10,6 +10,7 @@ import io.raftctl.store.request.Result;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,7 @@ class ExpensiveRequestsTest {
   private final List<String> lines = new ArrayList<>();
   private long nanos;
   private final ExpensiveRequests requests =
-      new ExpensiveRequests(lines::add, () -> nanos, Runnable::run);
+      new ExpensiveRequests(lines::add, () -> nanos, Runnable::run, _ -> OptionalLong.empty());
 
   private void answer(Request request, Result result, long millis) {
     CompletableFuture<Result> pending = new CompletableFuture<>();

@@ -96,7 +96,7 @@ public final class OneNode implements AutoCloseable {
             "http",
             peers,
             new HealthService(
-                served, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, List::of),
+                served, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, () -> 0, List::of),
             new Peering(
                 new PeerSettings("test", SELF, members, List.of(), false),
                 node,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.statemachine.MachineLostException;
+import io.raftctl.statemachine.NoStateException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.testing.Await;
@@ -112,7 +113,8 @@ class ExecMachineTest {
     assertThatThrownBy(() -> machine.apply(2, bytes("die")))
         .isInstanceOf(MachineLostException.class);
     machine.apply(1, bytes("pid"));
-    assertThat(machine.health().differs()).isTrue();
+    assertThat(machine.health().difference())
+        .isEqualTo("its reply to entry 1 has changed in a replay");
     assertThat(machine.health().text()).contains("in a replay, it replied", "to entry 1");
     assertThat(log.getLast()).contains("is not deterministic");
   }
@@ -342,14 +344,25 @@ class ExecMachineTest {
   @Test
   void invalidJsonIsReported() {
     ExecMachine machine = machine("while read -r l; do echo hello; done", Protocol.JSONL);
-    FutureTask<Boolean> start = new FutureTask<>(machine::idle, true);
-    Thread.ofPlatform().daemon().start(start);
-    Await.until(
-        "the log says so",
-        () -> log.stream().anyMatch(line -> line.contains("no JSON object: hello")));
+    assertThatThrownBy(machine::awaitReady)
+        .isInstanceOf(MachineLostException.class)
+        .hasMessage("its answer is no JSON object");
+    assertThat(log).anyMatch(line -> line.contains("no JSON object: hello"));
     assertThat(machine.starting()).isTrue();
-    machine.close();
-    assertThatThrownBy(() -> start.get(1, TimeUnit.MINUTES))
-        .hasCauseInstanceOf(MachineLostException.class);
+  }
+
+  @Test
+  void programKeepsItsStateAfterAnInvalidSnapshot() {
+    String program =
+        """
+        n=0; while read -r l; do n=$((n+1))
+          echo '{"version":1,"snapshots":true,"reply":"'$n'"}'; done
+        """;
+    ExecMachine machine = machine(program, Protocol.JSONL);
+    assertThat(machine.apply(1, bytes("x"))).isEqualTo(Reply.ok("2"));
+    assertThatThrownBy(machine::state)
+        .isInstanceOf(NoStateException.class)
+        .hasMessage("its answer has no text in \"state\"");
+    assertThat(machine.apply(2, bytes("x"))).isEqualTo(Reply.ok("4"));
   }
 }

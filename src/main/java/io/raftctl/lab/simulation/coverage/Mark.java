@@ -44,6 +44,10 @@ public enum Mark {
   MACHINE_SUSPENDED,
   /// A state machine loses its state.
   MACHINE_LOST,
+  /// A call to a state machine does not return.
+  MACHINE_HUNG,
+  /// A state machine gives an invalid answer to the request for a snapshot.
+  MACHINE_REFUSED_STATE,
   CUT_FULL,
   CUT_ONE_WAY,
   CUT_BRIDGE,

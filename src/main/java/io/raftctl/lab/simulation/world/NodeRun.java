@@ -46,6 +46,7 @@ import io.raftctl.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -74,6 +75,7 @@ public final class NodeRun implements AutoCloseable {
   private final SimulatedThreads threads;
   private final AssembledNode assembled;
   private final KeyValueStore keys;
+  private final @Nullable SimulatedProgram program;
   private final ObservedStore store;
   private final NodeStorage storage;
   final NodeLoop loop;
@@ -127,9 +129,10 @@ public final class NodeRun implements AutoCloseable {
     storage = new NodeStorage(store, snapshotStore, world.config().core().snapshotBytes());
 
     work = new TurnWork(id, config.limits().messageBytesMax());
-    ObservedMachine observed = new ObservedMachine(node, work);
+    program = world.config().core().appliesAsync() ? new SimulatedProgram(node, work) : null;
+    ObservedMachine observed = program == null ? new ObservedMachine(node, work) : program;
     keys = observed.keys();
-    NodeSetup setup = setup(config, observed);
+    NodeSetup setup = setup(config);
     assembled =
         new AssembledNode(
             served,
@@ -157,7 +160,7 @@ public final class NodeRun implements AutoCloseable {
     assembled.startTicksAt(1_000 * (node.clock().micros() - random.nextLong(node.tickMicros())));
   }
 
-  private NodeSetup setup(RaftConfig config, ObservedMachine observed) {
+  private NodeSetup setup(RaftConfig config) {
     NodeConfig core = world.config().core();
     return new NodeSetup(
         config,
@@ -169,9 +172,7 @@ public final class NodeRun implements AutoCloseable {
         core.sessions(),
         core.appliesAsync() ? NO_VALUE_FILES : core.values(),
         _ -> new Memory(1000, node::memoryPermille),
-        core.appliesAsync()
-            ? new ReplyGate(10L * core.electionTicks(), observed::loseState)
-            : null);
+        program == null ? null : new ReplyGate(10L * core.electionTicks(), program::discardState));
   }
 
   public boolean hasInput() {
@@ -275,11 +276,30 @@ public final class NodeRun implements AutoCloseable {
           20 + random.nextLong(500),
           () -> {
             stepPlanned = false;
-            if (assembled.stepApplier()) {
+            if (step()) {
               planStep();
             }
           });
     }
+  }
+
+  private boolean step() {
+    try {
+      // A real program is started again only after a pause, too.
+      return !program().isHanging() && assembled.stepApplier() && !program().takeFailedStart();
+    } catch (SimulatedProgram.Hangs e) {
+      return false;
+    }
+  }
+
+  /// The real worker also wakes by itself, and its call returns when the program is ended.
+  private void stepRegularly() {
+    planStep();
+    plan(world.config().core().electionMicros(), this::stepRegularly);
+  }
+
+  public SimulatedProgram program() {
+    return Objects.requireNonNull(program, "the state machine is the store");
   }
 
   /// Records whether a client is refused.
@@ -472,6 +492,9 @@ public final class NodeRun implements AutoCloseable {
     planWaking();
     introduceAgain();
     services.begin();
+    if (program != null) {
+      stepRegularly();
+    }
     world.greetingChanged(id);
     if (loop.snapshots().values().options().smallBytesMax() < LargeValue.SMALL_BYTES_MAX) {
       defragmentLater();

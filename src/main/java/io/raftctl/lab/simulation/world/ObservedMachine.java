@@ -3,7 +3,6 @@ package io.raftctl.lab.simulation.world;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Safety;
 import io.raftctl.lab.simulation.invariants.TurnWork;
-import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.Values;
@@ -20,18 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state machine, whose commands, replies and states are compared with those of the other
 /// nodes.
-final class ObservedMachine implements StoreMachine {
-  /// One in this many commands makes an external state machine lose its state.
-  private static final int LOSS_RARITY = 300;
-
-  /// After a loss, the machine runs the log again. The next loss may come at most this many entries
-  /// before the place of the previous one. Otherwise the machine would never reach the end of a
-  /// long log.
-  private static final int LOST_AGAIN_ENTRIES = 50;
-
-  /// The most crashes of the machine on one command. After three, all nodes may skip the command.
-  private static final int LOSSES_AT_ONE_MAX = 6;
-
+class ObservedMachine implements StoreMachine {
   /// The whole state is compared at every entry whose index is a multiple of this.
   private static final int STATE_EVERY = 16;
 
@@ -40,9 +28,6 @@ final class ObservedMachine implements StoreMachine {
   private final TurnWork work;
   private KeyValueStore machine = new KeyValueStore();
   private boolean lost;
-  private long keepsStateTo;
-  private long lostAt;
-  private int lossesLeft;
 
   /// The index of the last command; the next field is its result.
   private long ran;
@@ -57,23 +42,6 @@ final class ObservedMachine implements StoreMachine {
 
   @Override
   public Reply apply(long index, byte[] command) {
-    if (index == lostAt && lossesLeft > 0) {
-      lossesLeft--;
-      loseState();
-      throw new MachineLostException("lost again at " + index);
-    }
-    // Only an external program loses its state, and only while there are faults.
-    boolean mayLose = world.config().core().appliesAsync() && !world.isSettling();
-    if (mayLose && index > keepsStateTo && node.random().nextInt(LOSS_RARITY) == 0) {
-      lostAt = index;
-      lossesLeft = node.random().nextInt(LOSSES_AT_ONE_MAX);
-      world.note(node.id(), node.id() + " loses its state machine at " + index);
-      world.coverage().reach(Mark.MACHINE_LOST);
-      machine = new KeyValueStore();
-      lost = true;
-      keepsStateTo = Math.max(keepsStateTo, index - LOST_AGAIN_ENTRIES);
-      throw new MachineLostException("lost at " + index);
-    }
     work.runs(command);
     Reply reply = machine.apply(index, command);
     String text = new String(command, StandardCharsets.UTF_8);

@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
+import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
@@ -29,6 +30,7 @@ import io.raftctl.transport.Link;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -102,6 +104,12 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
     NodeReport report = world.node(other).report(new TreeSet<>());
     boolean isSilent = !world.network().areLinked(node.id(), other);
     return CompletableFuture.completedFuture(new StatusAnswer(isSilent ? null : report, isSilent));
+  }
+
+  CompletableFuture<Optional<NodeHealth>> health(NodeId other) {
+    NodeRun asked = reach(node.addressOf(other));
+    return CompletableFuture.completedFuture(
+        Optional.ofNullable(asked).map(there -> there.services().assembled().health().own()));
   }
 
   @Override

@@ -41,7 +41,6 @@ import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -90,11 +89,7 @@ public final class SimulatedServices implements Background {
         ServedNode.withoutPort(
             options.cluster(), peering.known().members(), run.served, keys, peering::conflicts);
     HealthService health =
-        new HealthService(
-            served,
-            _ -> CompletableFuture.completedFuture(Optional.empty()),
-            Long.MAX_VALUE,
-            List::of);
+        new HealthService(served, link::health, Long.MAX_VALUE, () -> 0, List::of);
     var settings =
         new AssembledServices.Settings(
             RequestRules.OPERATIONS_MAX,
