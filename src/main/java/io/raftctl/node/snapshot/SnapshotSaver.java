@@ -138,6 +138,13 @@ public final class SnapshotSaver {
     if (values.hasCopiedAtStart()) {
       requests.add(Request.CHECKPOINT);
     }
+    // A crash may have ended a snapshot that had the reserve. The entries that this node has missed
+    // must not take that space.
+    schedule.measureNewest();
+    schedule.planSpace();
+    if (space.isWatched()) {
+      space.restoreReserve();
+    }
   }
 
   /// Ends a turn: counts the bytes of its applied entries, and begins the next job if one is due.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.storage.ReserveFile;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
@@ -71,6 +72,19 @@ class ValueSpaceTest {
       node.applied(2L * VALUE_BYTES);
     }
     assertThat(node.disk.refused(_ -> true)).isZero();
+  }
+
+  @Test
+  void startRestoresTheReserveBeforeEntriesCanTakeItsSpace() throws IOException {
+    node.pass();
+    new ReserveFile(node.disk).remove();
+    node.disk.syncDirectory();
+    node.disk.crash();
+
+    ValueNode restarted = new ValueNode(node.disk, ValueNode.OPTIONS);
+
+    assertThat(new ReserveFile(restarted.disk).bytes())
+        .isGreaterThan(restarted.store.fileBytes(restarted.newest()));
   }
 
   @Test
