@@ -179,7 +179,7 @@ final class LinkFindings {
                   .formatted(target)
               + ifGone(target);
       case TIMEOUT, BROKEN ->
-          "Check that its host is up, that its process runs and is not stopped, and that no"
+          "Check that its host is up, that its process runs and gets CPU time, and that no"
               + " firewall drops its packets. "
               + ifGone(target);
     };

@@ -152,6 +152,7 @@ public final class ReplyGate {
 
   /// The state machine has lost its state and gets the entries again.
   public synchronized void machineLost() {
+    asking = false;
     reply = null;
   }
 
