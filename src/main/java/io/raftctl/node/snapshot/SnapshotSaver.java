@@ -7,6 +7,7 @@ import io.raftctl.node.space.SpacePolicy;
 import io.raftctl.node.values.Cleaning;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Input;
+import io.raftctl.raft.Snapshot;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.snapshot.SnapshotStore;
@@ -277,6 +278,19 @@ public final class SnapshotSaver {
   /// Whether a snapshot has the reserved space now, so that new entries must not take it.
   public boolean isReserveInUse() {
     return space.isReserveInUse();
+  }
+
+  /// A node that has given up its state has no reserve, and the entries after a received snapshot
+  /// could take that space before the next upkeep. The thread that receives calls this.
+  void reserveFor(Snapshot received) {
+    if (keys == null || space.isReserveInUse()) {
+      return;
+    }
+    long bytes = store.fileBytes(received);
+    space.plan(values.files().bytes() + bytes, store.wholeBytes(received), bytes);
+    if (space.isWatched()) {
+      space.restoreReserve();
+    }
   }
 
   /// Whether a snapshot that lacks so much space would fit without the node's own state.

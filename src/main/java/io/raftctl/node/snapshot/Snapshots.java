@@ -263,6 +263,9 @@ public final class Snapshots {
     loader.publish(loaded);
     received.add(snapshot.last(), loaded);
     store.removeOld();
+    if (loaded.state() != null) { // Otherwise its values still need their space.
+      saver.reserveFor(snapshot);
+    }
     report(environment.log, "received " + name(snapshot) + " from node " + from);
     reportReceived(from, snapshot.last());
     reportHeld();

@@ -88,6 +88,16 @@ class ValueSpaceTest {
   }
 
   @Test
+  void receivedSnapshotGetsItsReserveBeforeEntriesCanTakeThatSpace() throws IOException {
+    ValueNode follower = ValueNode.fresh();
+
+    follower.receive(node.send(100_000));
+
+    assertThat(new ReserveFile(follower.disk).bytes())
+        .isGreaterThan(follower.store.fileBytes(follower.newest()));
+  }
+
+  @Test
   void idleNodeFreesCompactedValues() {
     for (int write = 0; write < 10 * KEYS; write++) {
       overwrite(write % KEYS);
