@@ -3,6 +3,7 @@ package io.raftctl.node;
 import io.raftctl.api.health.Duty;
 import io.raftctl.api.health.DutyReport;
 import io.raftctl.api.health.Measurements;
+import io.raftctl.node.duties.FollowerDelay;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
@@ -13,7 +14,6 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Measures whether the log moves on: fsyncs, commits, the state machine and, at a leader, each
 /// follower. The loop's thread and the one that syncs write to it, and any thread may read.
@@ -35,49 +35,15 @@ public final class ProgressMonitor {
 
   private static final long SYNC_WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /// Measures how long a follower takes to store entries that are committed already.
-  private final class Follower {
+  private static final class Follower {
+    private final FollowerDelay delay = new FollowerDelay();
     private Measurements.Replication measured = Measurements.Replication.NONE;
 
     /// The start of the time in which it has answered and lacked entries.
     private long lagsSinceNanos;
 
-    /// The commit index at `targetNanos`. It moves on when the follower has reached it.
-    private long target;
-
-    private long targetNanos;
-
-    /// The time of the first target that it has reached late. It is behind until it reaches one in
-    /// time.
-    private @Nullable Long behindSinceNanos;
-
     Follower(long now) {
       lagsSinceNanos = now;
-      targetNanos = now;
-    }
-
-    void update(Progress.Summary state, Raft raft, long now) {
-      long stored = raft.last().index() - state.lag();
-      boolean isLate = now - targetNanos >= Math.max(STALL.toNanos(), electionTimeout.toNanos());
-      if (state.isSilent() || stored >= raft.commitIndex() || (stored >= target && !isLate)) {
-        behindSinceNanos = null;
-      } else if (isLate && behindSinceNanos == null) {
-        behindSinceNanos = targetNanos;
-      }
-      if (state.isSilent() || stored >= target) {
-        target = raft.commitIndex();
-        targetNanos = now;
-      }
-      if (state.lag() == 0 || state.isSilent()) {
-        lagsSinceNanos = now;
-      }
-      long waited = Math.min(now - lagsSinceNanos, state.stalledTicks() * tick.toNanos());
-      measured =
-          new Measurements.Replication(
-              state.lag(),
-              state.isSilent(),
-              stalledMillis(waited),
-              behindSinceNanos == null ? 0 : (now - behindSinceNanos) / 1_000_000);
     }
   }
 
@@ -142,8 +108,22 @@ public final class ProgressMonitor {
       followers.keySet().retainAll(peers.keySet());
       peers.forEach(
           (peer, state) ->
-              followers.computeIfAbsent(peer, _ -> new Follower(now)).update(state, raft, now));
+              update(followers.computeIfAbsent(peer, _ -> new Follower(now)), state, raft, now));
     }
+  }
+
+  private void update(Follower follower, Progress.Summary state, Raft raft, long now) {
+    if (state.lag() == 0 || state.isSilent()) {
+      follower.lagsSinceNanos = now;
+    }
+    // A silent follower has a finding of its own, and starts afresh when it answers again.
+    long stored = state.isSilent() ? raft.commitIndex() : raft.last().index() - state.lag();
+    long limitNanos = Math.max(STALL.toNanos(), electionTimeout.toNanos());
+    long behindNanos = follower.delay.update(stored, raft.commitIndex(), limitNanos, now);
+    long waited = Math.min(now - follower.lagsSinceNanos, state.stalledTicks() * tick.toNanos());
+    follower.measured =
+        new Measurements.Replication(
+            state.lag(), state.isSilent(), stalledMillis(waited), behindNanos / 1_000_000);
   }
 
   synchronized void synced(long nanos) {

@@ -12,6 +12,7 @@ import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.ProcessRun.Order;
 import io.raftctl.testing.SmallDisk;
 import io.raftctl.testing.Soak;
 import java.nio.file.Files;
@@ -61,6 +62,29 @@ class FullDiskEndToEndTest {
     if (disk != null) {
       disk.close();
     }
+  }
+
+  @Test
+  void backupsLeaveFreeSpaceAndGoOn() throws Exception {
+    String address = FreePorts.address();
+    shell = new NodeProcesses(folder, List.of(address));
+    shell.startMember(1, List.of(address), "data");
+    shell.script(WRITE_MUCH.replace("36", "16") + " --timeout 1m").run().assertExit(0);
+    String backup =
+        """
+        PATH=${RAFTCTL%/*}:$PATH; mkdir -p small/b
+        for old in small/b/*.snap; do mv "$old" "$(echo "$old" | sed s/-2/-1/)" 2>/dev/null; done
+        sh "$SCRIPT" small/b >/dev/null; echo $? $(ls small/b | wc -l)
+        """;
+    Path script = Path.of(System.getProperty("raftctl.basedir"), "dist/systemd/raftctl-backup");
+    Order run = shell.script(backup).with("SCRIPT", script.toString());
+
+    // A backup has 8 MB. Four of them leave the space for a fifth one, and 10 MiB.
+    for (int hour = 1; hour <= 6; hour++) {
+      assertThat(run.with("RAFTCTL_BACKUP_FREE_MIB", "10").run().out())
+          .matches(hour <= 3 ? "0 " + hour + "\n" : "0 [34]\n");
+    }
+    assertThat(run.with("RAFTCTL_BACKUP_FREE_MIB", "135").run().out()).matches("[1-9] 1\n");
   }
 
   @Test

@@ -26,6 +26,7 @@ record Check(String name, List<String> tests, long seeds) {
 
   private static final int LIFECYCLE_LAST = 97;
   private static final int FORWARDED_TWICE = 98;
+  private static final int FAILING_PROGRAM = 100;
   private static final int NOT_REPAIRED = 83;
   private static final int SEALED_HISTORY = 88;
 
@@ -59,6 +60,11 @@ record Check(String name, List<String> tests, long seeds) {
               SCRIPTED,
               List.of("io.raftctl.lab.simulation.world.ForwardedWritesSimulationTest"),
               0));
+    }
+    if (mutant.bug() == FAILING_PROGRAM) {
+      all.addFirst(
+          new Check(
+              SCRIPTED, List.of("io.raftctl.lab.simulation.ProgramFailuresSimulationTest"), 0));
     }
     if (mutant.bug() == NOT_REPAIRED && mutant.isIn(RAFT)) {
       all.addFirst(

@@ -41,7 +41,7 @@ record Mutant(String name, int bug, String sentence, List<Edit> edits) {
 
   static final Path FOLDER = Path.of("src/mutants");
   private static final Path SOURCES = Path.of("src/main/java");
-  private static final Pattern NAME = Pattern.compile("(\\d\\d)[a-z]?-[a-z0-9-]+");
+  private static final Pattern NAME = Pattern.compile("(\\d{2,3})[a-z]?-[a-z0-9-]+");
   private static final String IN = "in ";
   private static final String INSTEAD_OF = "---- instead of";
   private static final String COMES = "---- comes";

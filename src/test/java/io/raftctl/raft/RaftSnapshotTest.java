@@ -72,6 +72,24 @@ class RaftSnapshotTest {
     assertThat(cluster.raft(3).firstIndex()).isGreaterThan(1);
   }
 
+  /// The state machine may have been upgraded since it has applied the entries.
+  @Test
+  void emptyFollowerGetsASnapshotAlthoughTheLeaderHasAllEntries() {
+    CoreCluster cluster =
+        new CoreCluster(RaftConfig.Features.DEFAULT, RaftConfig.Limits.DEFAULT, "", "", "");
+    cluster.cut("1 2 | 3");
+    cluster.campaign(1);
+    cluster.propose(1, "a");
+    letTimePass(cluster, 5);
+    cluster.snapshot(1);
+    cluster.heal();
+
+    letTimePass(cluster, 60);
+
+    assertThat(cluster.raft(1).firstIndex()).isEqualTo(1);
+    assertThat(cluster.raft(3).firstIndex()).isEqualTo(cluster.raft(1).snapshotIndex() + 1);
+  }
+
   @Test
   void lostChunksAreRepeatedAndRepeatedOnesIgnored() {
     CoreCluster cluster = compacted(SMALL_CHUNKS);

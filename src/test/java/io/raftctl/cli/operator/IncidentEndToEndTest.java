@@ -105,6 +105,51 @@ class IncidentEndToEndTest {
     assertThat(shell.log("1")).doesNotContain("private-value");
   }
 
+  /// The steps of docs/operate/undo.md, for a root without a password.
+  @Test
+  void largeDeletionOfAnEtcdClientIsUndoneByItsLoggedIndex() throws Exception {
+    Process node = start(1).getFirst();
+    script(
+        """
+        seq -f 'put app/%g v' 1000 | "$RAFTCTL" submit -
+        post() { curl -sf "$NODE/v3/$1" -d "$2"; }
+        post auth/user/add '{"name":"root","options":{"no_password":true}}'
+        post auth/role/add '{"name":"root"}'
+        post auth/user/grant '{"user":"root","role":"root"}'
+        post auth/user/add '{"name":"ann","password":"pw"}'
+        post auth/user/grant '{"user":"ann","role":"root"}'
+        post auth/enable {}
+        token=$(post auth/authenticate '{"name":"ann","password":"pw"}' | jq -r .token)
+        curl -sf -H "Authorization: $token" "$NODE/v3/kv/deleterange" \\
+          -d '{"key":"YXBwLw==","range_end":"YXBwMA=="}'
+        """);
+    awaitLog("large deletion");
+    String index = shell.log("1").replaceAll("(?s).*deleted 1000 keys .*? at index (\\d+).*", "$1");
+    node.destroyForcibly().waitFor();
+
+    script(
+        """
+        "$RAFTCTL" recover --from d1 --before %s --as 1 --cluster past --data-dir past
+        "$RAFTCTL" cert init && "$RAFTCTL" cert issue 1 --host 127.0.0.1
+        "$RAFTCTL" cert issue --client root
+        """
+            .formatted(index));
+    shell.start(
+        "past",
+        ("--cluster past --data-dir past --http 127.0.0.1:0 --listen %s --tls-ca certs/ca.crt"
+                + " --tls-cert certs/1.crt --tls-key certs/1.key")
+            .formatted(addresses.getFirst())
+            .split(" ", -1));
+
+    assertThat(
+            script(
+                """
+                "$RAFTCTL" export app/ --timeout 1m --tls-ca certs/ca.crt \\
+                  --tls-cert certs/root.crt --tls-key certs/root.key | grep -o app/ | wc -l
+                """))
+        .isEqualTo("1000\n");
+  }
+
   @Test
   void onlyAVerifiedBackupRemovesOldOnes() throws Exception {
     start(1);

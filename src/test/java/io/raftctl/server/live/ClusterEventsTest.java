@@ -126,6 +126,33 @@ class ClusterEventsTest {
   }
 
   @Test
+  void oldEventsOfANodeThatAnswersLateKeepTheirTime() throws Exception {
+    TreeMap<NodeId, Address> nodes = new TreeMap<>();
+    nodes.put(new NodeId("1"), new Address("127.0.0.1", 1));
+    nodes.put(new NodeId("2"), new Address("127.0.0.1", 2));
+    long start = System.nanoTime();
+    List<JsonObject> all = new ArrayList<>();
+    BiFunction<NodeId, Address, EventSource> connect =
+        (node, _) ->
+            (_, sink) -> {
+              boolean isLate = node.value().equals("2");
+              Await.until("it is late", () -> !isLate || System.nanoTime() - start > LATE_NANOS);
+              sink.begins();
+              JsonObject event = new JsonObject();
+              event.put("at", isLate ? 1000L : 8000L);
+              event.put("node", node.value());
+              event.put("what", "starts");
+              sink.take(List.of(event), 9000);
+            };
+
+    new ClusterEvents(
+            () -> nodes, connect, () -> false, () -> 9000, new EventRequest(0, false, Purpose.VIEW))
+        .pass((batch, _) -> all.addAll(batch));
+
+    assertThat(all).extracting(event -> event.getLong("at")).containsExactly(1000L, 8000L);
+  }
+
+  @Test
   void nodeThatWasPausedFromTheStartContinuesWhenItAnswers() throws Exception {
     TreeMap<NodeId, Address> nodes = new TreeMap<>();
     nodes.put(new NodeId("1"), new Address("127.0.0.1", 1));
