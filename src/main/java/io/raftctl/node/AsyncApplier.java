@@ -320,7 +320,14 @@ public final class AsyncApplier implements Applier {
       machine.idle();
       return false;
     }
-    applyNext();
+    try {
+      applyNext();
+    } catch (ReplyGate.UnsettledException e) {
+      if (!stateWanted || replies.holds()) {
+        throw e;
+      }
+      giveState(); // The mark may never come, as when all nodes stop at once.
+    }
     return true;
   }
 

@@ -395,12 +395,13 @@ public class Node {
   /// The duty because of which the node is not ready, although it serves. A program may take long
   /// for a command on all nodes at once, so that is no reason.
   public Optional<DutyReport> obstacle() {
+    boolean hasProgram = stateDigests() != null;
     return duties.reports().stream()
         .filter(
             report ->
                 switch (report.duty()) {
                   case APPEND, FOLLOW -> true;
-                  case APPLY -> stateDigests() == null;
+                  case APPLY -> !hasProgram;
                   case RUN_PROGRAM -> report.fails();
                   default -> false;
                 })

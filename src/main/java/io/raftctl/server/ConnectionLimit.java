@@ -52,6 +52,8 @@ final class ConnectionLimit {
     String problem = connections.recentProblem();
     if (problem.isEmpty()) {
       duty.succeeded();
+    } else if (allowed > 2L * Connections.CLIENTS_MAX) {
+      duty.failed(problem);
     } else {
       duty.failed("%s; the process may open %d files".formatted(problem, files));
     }

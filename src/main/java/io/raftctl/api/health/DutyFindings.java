@@ -68,8 +68,8 @@ final class DutyFindings {
               + " then.";
       case FOLLOW -> "Remove the cause of this error. The node tries again by itself.";
       case ACCEPT_CONNECTIONS ->
-          "Find the clients with 'ss -tn', and compare their number with the node's limit of open"
-              + " files (docs/reference/limits.md).";
+          "Find the clients with 'ss -tn', and compare their number with the node's limits for"
+              + " connections and open files (docs/reference/limits.md).";
       case LOAD_CERTIFICATES ->
           "Replace the certificate and the key of node %s before its next start. It uses the"
                   .formatted(node.id())

@@ -4,6 +4,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.lab.cluster.ClusterPlan;
+import io.raftctl.lab.cluster.ProgramTrial;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.system.process.UserProgram;
@@ -107,6 +108,7 @@ final class ProgramOptions {
       if (choice.command == null) {
         directory.writeStore();
       } else {
+        ProgramTrial.require(choice.command, workingDirectory); // Its error names that directory.
         directory.writeProgram(
             UserProgram.inDirectory(choice.command, workingDirectory), choice.protocolOrDefault());
       }

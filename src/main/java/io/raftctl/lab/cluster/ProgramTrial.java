@@ -17,15 +17,15 @@ import java.util.concurrent.TimeUnit;
 ///
 /// The program gets no input and should end at once. Only the exit codes of the shell for a missing
 /// or unusable program count as a failure.
-final class ProgramTrial {
+public final class ProgramTrial {
   private static final int NOT_EXECUTABLE = 126;
   private static final int NOT_FOUND = 127;
   private static final long SECONDS_MAX = 2;
 
   private ProgramTrial() {}
 
-  /// @param directory the working directory of the nodes
-  static void require(String command, Path directory) {
+  /// @param directory the working directory of the program
+  public static void require(String command, Path directory) {
     try {
       Process shell =
           UserProgram.ofTrial(command)

@@ -288,7 +288,7 @@ public final class StoreService {
                 .memory()
                 .awaitRead(bytes)
                 .thenApplyAsync(_ -> select(keys, request, type), atLength);
-    boolean mayWait = executorFor(request) == atLength;
+    boolean mayWait = executorFor(request).equals(atLength);
     return store.local().values().isUsed()
         ? selected
             .thenCompose(it -> largeResults.loaded(caller, keys, it, mayWait))
