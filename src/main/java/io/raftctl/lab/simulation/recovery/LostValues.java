@@ -22,11 +22,9 @@ public final class LostValues {
   /// So many values push earlier ones out of the log's current file.
   private static final int KEYS = 12;
 
-  private final World world;
   private final CheckedStore store;
 
   public LostValues(World world, RandomGenerator random) {
-    this.world = world;
     this.store = new CheckedStore(world, random);
   }
 
