@@ -190,6 +190,7 @@ public final class AssembledNode {
       announceRepair();
     }
     node.counters().sampleMemory(loop.memory());
+    node.duties().add(() -> node.counters().progress().appending(blockedFor()));
     node.begin(parts, status);
     listener.begins(loop.identity().incarnation());
   }

@@ -88,7 +88,6 @@ public class Node {
     this.copy = copy;
     this.duties = new Duties(clock);
     duties.add(counters.pauses()::report);
-    duties.add(() -> counters.progress().appending(blockedFor()));
     duties.add(counters.progress()::committing);
     duties.add(counters.progress()::applying);
   }
