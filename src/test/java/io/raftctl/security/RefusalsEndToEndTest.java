@@ -108,6 +108,9 @@ class RefusalsEndToEndTest {
     awaitLog(1, connection + "the certificate of node 3 is from 'CN=raftctl authority of 20");
     awaitLog(3, there + "refuses the certificate of node 3 for " + CertifiedMachines.host(3));
     machines.use(3, "certs/2");
+    awaitLog(3, "keeps using the old certificates: own3.crt is not for this node");
+    machines.stop(3);
+    machines.startCertified(3, "certs/2");
     awaitLog(1, "refused node '3': its certificate is that of node 2");
     awaitLog(3, there + "refuses this node: its certificate is that of node 2");
     machines.use(3, "certs/misnamed");
