@@ -79,10 +79,10 @@ class FullDiskEndToEndTest {
     Path script = Path.of(System.getProperty("raftctl.basedir"), "dist/systemd/raftctl-backup");
     Order run = shell.script(backup).with("SCRIPT", script.toString());
 
-    // A backup has 8 MB. Four of them leave the space for a fifth one, and 10 MiB.
+    // A backup has 8 MB. Four of them leave the space for a fifth one, and 13 MiB.
     for (int hour = 1; hour <= 6; hour++) {
-      assertThat(run.with("RAFTCTL_BACKUP_FREE_MIB", "10").run().out())
-          .matches(hour <= 3 ? "0 " + hour + "\n" : "0 [34]\n");
+      assertThat(run.with("RAFTCTL_BACKUP_FREE_MIB", "13").run().out())
+          .isEqualTo("0 " + Math.min(hour, 4) + "\n");
     }
     assertThat(run.with("RAFTCTL_BACKUP_FREE_MIB", "135").run().out()).matches("[1-9] 1\n");
   }
