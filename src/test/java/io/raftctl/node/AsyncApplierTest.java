@@ -252,7 +252,27 @@ class AsyncApplierTest {
     }
   }
 
-  /// As if several clients had asked for a backup while the program made its last snapshot.
+  /// As if several clients had asked for a backup while the program made its last snapshot. If all
+  /// nodes stop at once, no leader settles the last command.
+  @Test
+  void followerGivesItsStateWhileACommandWaitsForAMark() {
+    FileDisk disk = FileDisk.open(folder.resolve("data"));
+    try (disk;
+        LogStore log = openLog(disk)) {
+      List<Entry> entries = List.of(entry(1, new ReplyMark(ReplyMark.Kind.SETTLED, 1, 0)), incr(2));
+      log.write(new HardState(1, null), entries);
+      AsyncApplier applier = applier(log, 200);
+      List<AppliedState> states = new ArrayList<>();
+
+      applier.apply(entries);
+      applier.state(states::add);
+      work(applier);
+
+      assertThat(states).extracting(AppliedState::last).containsExactly(new EntryId(1, 1));
+      assertThat(machine.ran).isEmpty();
+    }
+  }
+
   @Test
   void oneStateAnswersAllRequests() {
     FileDisk disk = FileDisk.open(folder.resolve("data"));

@@ -99,8 +99,9 @@ public record ClusterHealth(SortedMap<String, String> members, List<NodeHealth> 
       case STALLED_FOLLOWER, LAGGING_FOLLOWER ->
           !WriteQuorum.canStore(node(id).orElseThrow())
               || own.progress().slowSyncMillis() > 0
-              || own.lacks(Duty.RUN);
-      case SLOW_LINK, PACKET_LOSS -> own.lacks(Duty.RUN) || reporter.measurements().lacks(Duty.RUN);
+              || own.reports(Duty.RUN);
+      case SLOW_LINK, PACKET_LOSS ->
+          own.reports(Duty.RUN) || reporter.measurements().reports(Duty.RUN);
       default -> false;
     };
   }

@@ -25,9 +25,9 @@ final class DutyFindings {
   private static boolean hasKnownCause(NodeHealth node, Duty duty) {
     Measurements measured = node.measurements();
     return switch (duty) {
-      case APPEND -> measured.lacks(Duty.RUN);
+      case APPEND -> measured.reports(Duty.RUN);
       case COMMIT ->
-          measured.lacks(Duty.APPEND)
+          measured.reports(Duty.APPEND)
               || measured.peers().stream().anyMatch(it -> it.replication().stalledMillis() > 0);
       default -> false;
     };

@@ -168,7 +168,7 @@ public record Measurements(
   }
 
   /// Whether a duty is failing or behind.
-  public boolean lacks(Duty duty) {
+  public boolean reports(Duty duty) {
     return report(duty).isPresent();
   }
 
@@ -182,7 +182,7 @@ public record Measurements(
         .and("oldVoters", new JsonArray(oldVoters))
         .and("alarm", alarm)
         .and("duties", new JsonArray(duties.stream().map(DutyReport::json).toList()))
-        .and("programFails", lacks(Duty.RUN_PROGRAM))
+        .and("programFails", reports(Duty.RUN_PROGRAM))
         .and("space", space.json())
         .and("progress", delays)
         .and("peers", new JsonArray(peers.stream().map(Peer::json).toList()))

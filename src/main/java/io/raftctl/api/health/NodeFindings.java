@@ -139,7 +139,7 @@ public final class NodeFindings {
 
   private void checkSyncs(NodeHealth node) {
     long millis = measured.progress().slowSyncMillis();
-    if (millis > 0 && !measured.lacks(Duty.APPEND) && !measured.lacks(Duty.RUN)) {
+    if (millis > 0 && !measured.reports(Duty.APPEND) && !measured.reports(Duty.RUN)) {
       add(
           Kind.SLOW_DISK,
           "The disk of node %s is slow: a recent fsync took %s."

@@ -78,8 +78,8 @@ public final class WriteQuorum {
     NodeReport.Details details = node.status().details();
     return !details.diskFull()
         && !details.memoryFull()
-        && !node.measurements().lacks(Duty.RUN_PROGRAM)
-        && !node.measurements().lacks(Duty.APPLY);
+        && !node.measurements().reports(Duty.RUN_PROGRAM)
+        && !node.measurements().reports(Duty.APPLY);
   }
 
   private List<List<String>> groups() {
@@ -109,8 +109,8 @@ public final class WriteQuorum {
     Measurements.Space space = node.measurements().space();
     return !node.status().details().diskFull()
         && node.status().details().awaitedTerms() == null
-        && !node.measurements().lacks(Duty.APPEND)
-        && !node.measurements().lacks(Duty.FOLLOW)
+        && !node.measurements().reports(Duty.APPEND)
+        && !node.measurements().reports(Duty.FOLLOW)
         && 10 * space.heapUsedBytes() <= 9 * space.heapBytes();
   }
 
@@ -135,7 +135,8 @@ public final class WriteQuorum {
 
   /// Whether commits would go on at their usual speed if they depended on this voter.
   private boolean isPrompt(String voter) {
-    boolean runs = cluster.node(voter).stream().noneMatch(it -> it.measurements().lacks(Duty.RUN));
+    boolean runs =
+        cluster.node(voter).stream().noneMatch(it -> it.measurements().reports(Duty.RUN));
     return runs
         && cluster.node(Objects.requireNonNull(leader)).stream()
             .noneMatch(

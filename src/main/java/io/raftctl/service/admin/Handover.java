@@ -73,6 +73,6 @@ public final class Handover {
     return !voter.status().details().diskFull()
         && !voter.status().details().memoryFull()
         && Stream.of(Duty.RUN, Duty.APPEND, Duty.FOLLOW, Duty.RUN_PROGRAM)
-            .noneMatch(voter.measurements()::lacks);
+            .noneMatch(voter.measurements()::reports);
   }
 }
