@@ -95,7 +95,6 @@ public final class GrpcCalls implements ServerConnection.Listener, Connection.Pr
       becomeMember();
     }
     if (isOfPeer && isNode()) {
-      http2.acceptLongFrames();
       stream.widenWindow(Channels.WINDOW_BYTES);
       stream.passHeaders();
     } else {
@@ -111,6 +110,7 @@ public final class GrpcCalls implements ServerConnection.Listener, Connection.Pr
       isOfMember = true;
       connection.becomeMember();
       http2.setStreamWindow(wideWindowBytes());
+      http2.acceptLongFrames();
     }
   }
 

@@ -158,7 +158,11 @@ record EventPages(List<Page> pages, PackedLongs largeOffsets, BlockValues values
   void refer(long after, long last, BlockOutput out) throws IOException {
     int first = firstPageAfter(after);
     int end = endOfPagesUpTo(last);
-    out.writeInt(pages.subList(first, end).stream().mapToInt(Page::events).sum());
+    int events = 0;
+    for (int at = first; at < end; at++) {
+      events += pages.get(at).events;
+    }
+    out.writeInt(events);
     for (int at = first; at < end; at++) {
       LargeValue writes = values.at(pages.get(at).writes);
       int endOfLarge =

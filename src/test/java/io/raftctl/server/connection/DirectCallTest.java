@@ -5,11 +5,15 @@ import static io.netty.handler.codec.http2.Http2FrameTypes.GO_AWAY;
 import static io.netty.handler.codec.http2.Http2FrameTypes.HEADERS;
 import static io.netty.handler.codec.http2.Http2FrameTypes.RST_STREAM;
 import static io.netty.handler.codec.http2.Http2FrameTypes.WINDOW_UPDATE;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -23,7 +27,12 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.RawHttp2;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,6 +159,57 @@ class DirectCallTest {
       assertThat(readStatus()).isZero();
     }
     assertThat(port.puts).hasSize(message.length + 1);
+  }
+
+  @Test
+  void callsThatEndTogetherGetTheirOwnReplies() {
+    var keys = KVGrpc.newFutureStub(port.channel());
+    List<PutRequest> puts = new ArrayList<>();
+    for (int length = 0; length < 6000; length += 50) {
+      puts.add(
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8(length % 350 == 0 ? "refuse" : "k"))
+              .setValue(ByteString.copyFrom(new byte[length]))
+              .setPrevKv(true)
+              .build());
+    }
+    var replies = puts.stream().map(keys::put).toList();
+
+    for (int at = 0; at < puts.size(); at++) {
+      var reply = assertThat(replies.get(at));
+      PutRequest put = puts.get(at);
+      if (put.getKey().toStringUtf8().equals("refuse")) {
+        reply.failsWithin(1, MINUTES).withThrowableThat().withMessageContaining("NOT_FOUND");
+      } else {
+        reply
+            .succeedsWithin(1, MINUTES)
+            .extracting(it -> it.getPrevKv().getValue())
+            .isEqualTo(put.getValue());
+      }
+    }
+  }
+
+  /// Each batch of forwarded puts has such headers.
+  @Test
+  void callWithABinaryHeaderIsDirectUnlessItsPaddingIsWrong() throws Exception {
+    Queue<String> calls = new ConcurrentLinkedQueue<>();
+    ServerCallHandler<PutRequest, PutResponse> handler =
+        (call, headers) -> {
+          boolean isDirect = call.getAuthority() == null; // Only gRPC's own calls know it.
+          calls.add(isDirect + " " + HexFormat.of().formatHex(headers.get(SmallPort.HINT)));
+          return new ServerCall.Listener<>() {};
+        };
+    var keys =
+        ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
+            .addMethod(KVGrpc.getPutMethod(), handler);
+    try (SmallPort own = new SmallPort(100, List.of(keys.build()));
+        RawHttp2 caller = new RawHttp2(own.number())) {
+      for (String hint : List.of("AP8", "AP8=", "AA,AQ", "Ag===")) {
+        caller.call("etcdserverpb.KV/Put", PutRequest.getDefaultInstance(), "hint-bin", hint);
+      }
+      Await.until("all have arrived", () -> calls.size() == 4);
+    }
+    assertThat(calls).containsExactly("true 00ff", "true 00ff", "true 01", "false 02");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.raftctl.transport.grpc.bypass;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.InternalMetadata;
@@ -14,6 +16,7 @@ import io.netty.buffer.ByteBufInputStream;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,6 @@ public final class DirectCall<A> extends ServerCall<Object, A> {
   private static final AsciiString POST = AsciiString.of("POST");
   private static final AsciiString CONTENT_TYPE = AsciiString.of("content-type");
   private static final AsciiString GRPC = AsciiString.of("application/grpc");
-  private static final AsciiString BINARY = AsciiString.of(Metadata.BINARY_HEADER_SUFFIX);
 
   private final ServerMethodDefinition<Object, A> method;
   private final Http2Headers headers;
@@ -66,7 +68,7 @@ public final class DirectCall<A> extends ServerCall<Object, A> {
     return length >= 0 && data.getByte(start) == 0 && data.getInt(start + 1) == length;
   }
 
-  /// The headers as a service takes them; null if gRPC has to check or decode them.
+  /// The headers as a service takes them; null if gRPC has to check them.
   private @Nullable Metadata metadata() {
     if (!POST.contentEquals(headers.method()) || !GRPC.contentEquals(headers.get(CONTENT_TYPE))) {
       return null;
@@ -74,12 +76,20 @@ public final class DirectCall<A> extends ServerCall<Object, A> {
     byte[][] namesAndValues = new byte[2 * headers.size()][];
     int count = 0;
     for (Map.Entry<CharSequence, CharSequence> header : headers) {
-      AsciiString name = AsciiString.of(header.getKey());
-      if (name.endsWith(BINARY)) {
-        return null;
+      if (Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(header.getKey())) {
+        continue;
       }
-      namesAndValues[count++] = bytes(name);
-      namesAndValues[count++] = bytes(AsciiString.of(header.getValue()));
+      String name = header.getKey().toString();
+      byte[] value = bytes(AsciiString.of(header.getValue()));
+      if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+        try {
+          value = Base64.getDecoder().decode(value);
+        } catch (IllegalArgumentException wrongPadding) {
+          return null;
+        }
+      }
+      namesAndValues[count++] = name.getBytes(ISO_8859_1);
+      namesAndValues[count++] = value;
     }
     return InternalMetadata.newMetadata(count / 2, namesAndValues);
   }

@@ -26,10 +26,20 @@ public final class ReadSizes extends AdaptiveRecvByteBufAllocator {
   @SuppressWarnings("deprecation") // Netty's own allocators return this type.
   public Handle newHandle() {
     return new DelegatingHandle(super.newHandle()) {
+      /// A long buffer takes a chunk of the pool for itself, which is costly for a few bytes.
+      private boolean wasLong;
+
       @Override
       public ByteBuf allocate(ByteBufAllocator buffers) {
-        boolean isLong = allowsLongReads && guess() == DEFAULT_MAXIMUM;
-        return buffers.ioBuffer(isLong ? LONG_BYTES : guess());
+        return buffers.ioBuffer(allowsLongReads && wasLong ? LONG_BYTES : guess());
+      }
+
+      @Override
+      public void lastBytesRead(int bytes) {
+        super.lastBytesRead(bytes);
+        if (bytes > 0) {
+          wasLong = bytes >= DEFAULT_MAXIMUM;
+        }
       }
     };
   }

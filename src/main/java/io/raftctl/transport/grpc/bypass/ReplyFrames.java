@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -20,14 +21,16 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the headers and the status of replies on one connection, past gRPC. The thread that
 /// serves the connection owns it.
 ///
-/// A short reply has three frames: headers, the message and the status. They are written as one
-/// buffer, because Netty's encoder would need seven.
+/// A short reply has three frames: headers, the message and the status. Netty's encoder would need
+/// seven buffers for them. Here, the replies that end together share one.
 @SuppressWarnings("FutureReturnValueIgnored") // A write that fails ends the connection.
 final class ReplyFrames {
   /// `:status: 200` and the content type, in a form that leaves the table of HPACK unchanged (RFC
@@ -38,6 +41,17 @@ final class ReplyFrames {
   /// `grpc-status: 0` in the same form.
   private static final byte[] STATUS_OK = new AsciiString("\0\13grpc-status\0010").toByteArray();
 
+  private static final int OVERHEAD_BYTES =
+      3 * FRAME_HEADER_LENGTH + HEADERS.length + STATUS_OK.length;
+
+  /// Enough for the replies to about 40 puts.
+  private static final int JOINED_BYTES = 4 << 10;
+
+  private record Reply(
+      Http2Stream stream, @Nullable Message message, Status status, Metadata trailers) {}
+
+  private record Joined(ByteBuf frames, ChannelPromise written) {}
+
   private final Http2ConnectionHandler handler;
   private final ChannelHandlerContext ctx;
   private final FrameWriter messages;
@@ -45,6 +59,12 @@ final class ReplyFrames {
   /// Whether the encoder has to write the next headers. After new settings, they may have to
   /// announce the size of the table of HPACK (RFC 9113, §4.3.1).
   private boolean headersNeedEncoder;
+
+  /// The replies that the next [#writeFinished] writes.
+  private List<Reply> finished = new ArrayList<>();
+
+  /// The short replies that are encoded and not written. Null outside of [#writeFinished].
+  private @Nullable Joined joined;
 
   ReplyFrames(Http2ConnectionHandler handler, ChannelHandlerContext ctx) {
     this.handler = handler;
@@ -100,29 +120,66 @@ final class ReplyFrames {
     return written;
   }
 
-  /// Ends a call.
+  /// Ends a call, after the tasks that wait now. They may end other calls too.
   ///
   /// @param message null if there is none left to write
   void finish(Http2Stream stream, @Nullable Message message, Status status, Metadata trailers) {
-    if (message == null) {
-      writeStatus(stream, status, trailers);
-    } else if (status.isOk() && !headersNeedEncoder && messages.takesAtOnce(stream, message)) {
-      writeAtOnce(stream, message);
-    } else {
-      begin(stream);
-      messages.write(stream, message);
-      writeStatus(stream, status, trailers);
+    if (finished.isEmpty()) {
+      ctx.executor().execute(this::writeFinished);
     }
-    messages.flushSoon();
+    finished.add(new Reply(stream, message, status, trailers));
   }
 
-  private void writeAtOnce(Http2Stream stream, Message message) {
-    int bytes = 3 * FRAME_HEADER_LENGTH + HEADERS.length + STATUS_OK.length;
-    ByteBuf frames = ctx.alloc().directBuffer(bytes + FrameWriter.length(message));
-    addHeaders(frames, HEADERS, 0, stream);
-    messages.addFrames(frames, stream, message);
-    addHeaders(frames, STATUS_OK, Http2Flags.END_STREAM, stream);
-    handler.closeStreamLocal(stream, ctx.write(frames));
+  private void writeFinished() {
+    List<Reply> replies = finished;
+    finished = new ArrayList<>();
+    for (Reply reply : replies) {
+      if (reply.stream.state().localSideOpen() && !reply.stream.isTrailersSent()) {
+        write(reply);
+      }
+    }
+    writeJoined();
+    messages.flush();
+  }
+
+  private void write(Reply reply) {
+    Http2Stream stream = reply.stream;
+    Message message = reply.message;
+    if (message != null
+        && reply.status.isOk()
+        && !headersNeedEncoder
+        && messages.takesAtOnce(stream, message)) {
+      join(stream, message);
+      return;
+    }
+    writeJoined();
+    if (message != null) {
+      begin(stream);
+      messages.write(stream, message);
+    }
+    writeStatus(stream, reply.status, reply.trailers);
+  }
+
+  private void join(Http2Stream stream, Message message) {
+    int bytes = OVERHEAD_BYTES + FrameWriter.length(message);
+    if (joined != null && joined.frames.writableBytes() < bytes) {
+      writeJoined();
+    }
+    if (joined == null) {
+      joined =
+          new Joined(ctx.alloc().directBuffer(Math.max(bytes, JOINED_BYTES)), ctx.newPromise());
+    }
+    addHeaders(joined.frames, HEADERS, 0, stream);
+    messages.addFrames(joined.frames, stream, message);
+    addHeaders(joined.frames, STATUS_OK, Http2Flags.END_STREAM, stream);
+    handler.closeStreamLocal(stream, joined.written);
+  }
+
+  private void writeJoined() {
+    if (joined != null) {
+      ctx.write(joined.frames, joined.written);
+      joined = null;
+    }
   }
 
   private static void addHeaders(ByteBuf to, byte[] block, int flags, Http2Stream stream) {

@@ -79,8 +79,8 @@ public final class ServerConnection {
         .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
   }
 
-  /// Lets a node send a part of a snapshot, or a batch of entries, in one frame instead of 31. Such
-  /// a frame takes several reads, whose buffers are joined without a copy.
+  /// Lets a node send a part of a snapshot, or a batch of entries or puts, in one frame instead of
+  /// 31. Such a frame takes several reads, whose buffers are joined without a copy.
   public void acceptLongFrames() {
     if (channel.config().getRecvByteBufAllocator() instanceof ReadSizes sizes) {
       sizes.allowLongReads();

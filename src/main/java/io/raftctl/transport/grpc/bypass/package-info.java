@@ -23,8 +23,9 @@
 ///
 /// - **The node sees each frame before grpc-java does.** It limits the memory of requests, keeps
 ///   deadlines, and serves the HTTP routes. Cost: it replaces the frame listener of grpc-java.
-/// - **Replies and the messages to peers are written as one buffer each.** The queues of grpc-java
-///   and Netty cost more than sending. Cost: raftctl counts these bytes against the windows itself.
+/// - **A message to a peer, or several short replies, are written as one buffer.** The queues of
+///   grpc-java and Netty cost more than sending. Cost: raftctl counts these bytes against the
+///   windows itself.
 /// - **A call of etcd's `KV` or `Maintenance`, or of the relay (the RPC that forwards batches of
 ///   puts), whose request is one frame skips the server of grpc-java.** That server costs more than
 ///   a put. Cost: two paths into the same service.
