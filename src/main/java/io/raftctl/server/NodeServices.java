@@ -37,6 +37,7 @@ import io.raftctl.store.LargeDeletions;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// The methods of gRPC and of the JSON gateway, which call the [AssembledServices] of a node. It
 /// gives these services real threads and connections.
 public final class NodeServices implements AutoCloseable {
+  private static final Duration DELETION_WAIT = Duration.ofSeconds(3);
+
   private final AssembledServices assembled;
   private final NodeLog log;
   private final RequestReports reports;
@@ -173,7 +176,7 @@ public final class NodeServices implements AutoCloseable {
     LargeDeletions deletions = Objects.requireNonNull(served.store()).largeDeletions();
     Node node = served.node();
     node.when(_ -> deletions.indexOf(revision).isPresent())
-        .completeOnTimeout(node.status(), 3, TimeUnit.SECONDS)
+        .completeOnTimeout(node.status(), DELETION_WAIT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
     return deletions.indexOf(revision);
   }

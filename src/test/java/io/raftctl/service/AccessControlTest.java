@@ -15,6 +15,7 @@ import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.AccessToken;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -51,7 +52,8 @@ class AccessControlTest {
   }
 
   private void logAct(Credentials client, Permissions granted, String request, String details) {
-    RequestReports.Running report = new RequestReports(log::add).begin(request, "", client);
+    RequestReports.Running report =
+        new RequestReports(log::add, _ -> OptionalLong.empty()).begin(request, "", client);
     var _ = report.admitted(new Caller(ClientApi.RAFTCTL, granted));
     report.logAct(request, details);
   }

@@ -47,10 +47,6 @@ public final class RequestReports {
     }
   }
 
-  public RequestReports(NodeLog log) {
-    this(log, _ -> OptionalLong.empty());
-  }
-
   /// @param indexOfDeletion by its revision; it may wait
   public RequestReports(NodeLog log, LongFunction<OptionalLong> indexOfDeletion) {
     this.log = log;

@@ -8,6 +8,7 @@ import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections.Response;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -44,7 +45,11 @@ final class PeerResponses {
   private final SequencedMap<Long, Rival> rivals = new LinkedHashMap<>();
 
   /// @param answers the number of the member's answers since this process appeared
-  private record Rival(NodeId id, int answers) {}
+  private record Rival(Greeting greeting, int answers) {
+    Rival afterAnswer() {
+      return new Rival(greeting, Math.min(answers + 1, PROVING_ANSWERS));
+    }
+  }
 
   PeerResponses(String cluster, Node local) {
     this.cluster = cluster;
@@ -59,12 +64,13 @@ final class PeerResponses {
       return;
     }
     latest.put(peer, response);
-    Greeting member = answering(peer);
-    if (member != null) {
-      rivals.remove(member.process());
-      rivals.replaceAll(
-          (_, it) ->
-              it.id.equals(peer) ? new Rival(peer, Math.min(it.answers + 1, PROVING_ANSWERS)) : it);
+    for (Rival rival : List.copyOf(rivals.values())) {
+      Greeting original = rival.greeting.id().equals(peer) ? original(rival.greeting) : null;
+      if (original != null && original.process() == rival.greeting.process()) {
+        rivals.remove(original.process());
+      } else if (original != null) {
+        rivals.put(rival.greeting.process(), rival.afterAnswer());
+      }
     }
   }
 
@@ -80,6 +86,20 @@ final class PeerResponses {
 
   /// The greeting of the member, if it answers with its own data directory; otherwise null.
   synchronized @Nullable Greeting answering(NodeId member) {
+    Greeting greeting = answeringWithAnyDirectory(member);
+    NodeIdentity identity = greeting == null ? null : greeting.identity();
+    return identity == null || identity.contradicts(local.status().members()) ? null : greeting;
+  }
+
+  /// The greeting of the process that the sender may be a copy of; null if none answers. A member
+  /// that rejoins has a directory that this node's log does not record yet.
+  private @Nullable Greeting original(Greeting sender) {
+    Greeting greeting = answeringWithAnyDirectory(sender.id());
+    boolean hasSameDirectory = greeting != null && greeting.incarnation() == sender.incarnation();
+    return hasSameDirectory ? greeting : answering(sender.id());
+  }
+
+  private @Nullable Greeting answeringWithAnyDirectory(NodeId member) {
     Response response = latest.get(member);
     Greeting greeting = response == null ? null : response.greeting();
     NodeIdentity own = local.identity();
@@ -89,8 +109,7 @@ final class PeerResponses {
     boolean isMember =
         greeting.cluster().equals(cluster)
             && greeting.id().equals(member)
-            && !greeting.identity().cluster().conflictsWith(own.cluster())
-            && !greeting.identity().contradicts(local.status().members());
+            && !greeting.identity().cluster().conflictsWith(own.cluster());
     return isMember ? greeting : null;
   }
 
@@ -102,7 +121,7 @@ final class PeerResponses {
     if (rival != null && rival.answers == PROVING_ANSWERS) {
       return Uniqueness.DUPLICATE;
     }
-    Greeting member = answering(sender.id());
+    Greeting member = original(sender);
     if (member == null) {
       return isElsewhere && !tried.contains(sender.id()) ? Uniqueness.UNDECIDED : Uniqueness.UNIQUE;
     }
@@ -110,7 +129,7 @@ final class PeerResponses {
       return Uniqueness.UNIQUE;
     }
     if (rival == null && sender.process() != 0) {
-      rivals.put(sender.process(), new Rival(sender.id(), 0));
+      rivals.put(sender.process(), new Rival(sender, 0));
       if (rivals.size() > RIVALS_MAX) {
         rivals.pollFirstEntry();
       }

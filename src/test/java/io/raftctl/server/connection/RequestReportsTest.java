@@ -9,11 +9,12 @@ import io.raftctl.service.RequestException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class RequestReportsTest {
   private final List<String> log = new ArrayList<>();
-  private final RequestReports reports = new RequestReports(log::add);
+  private final RequestReports reports = new RequestReports(log::add, _ -> OptionalLong.empty());
   private final Credentials client =
       new Credentials(null, "secret", false, true, null, InetAddress.ofLiteral("10.0.0.7"));
 

@@ -37,6 +37,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -116,7 +117,7 @@ class RouterTest {
             table(login),
             access,
             List::of,
-            new RequestReports(_ -> {}),
+            new RequestReports(_ -> {}, _ -> OptionalLong.empty()),
             CommandSize.DEFAULT_BYTES_MAX,
             CrossOrigin.NONE);
   }

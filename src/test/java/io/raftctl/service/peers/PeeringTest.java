@@ -225,6 +225,20 @@ class PeeringTest {
     }
 
     @Test
+    void copyOfARejoiningMemberIsRefusedBeforeTheLogRecordsItsDirectory() {
+      Greeting rejoining = greeting(2, 32, EMPTY, true);
+      Greeting itsCopy = copy(rejoining, ELSEWHERE);
+      answers(rejoining);
+      for (int round = 0; round < 2; round++) {
+        assertThat(refusal(itsCopy)).isEqualTo(RefusalKind.UNDECIDED);
+        answers(rejoining);
+      }
+      assertThat(refusal(itsCopy)).isEqualTo(RefusalKind.DUPLICATE);
+      assertThat(refusal(rejoining)).isNull();
+      assertThat(one.addresses).doesNotContainValue(ELSEWHERE);
+    }
+
+    @Test
     void lateAnswerDoesNotMakeAMovedMemberACopy() {
       answers(member(2));
       assertThat(refusal(second)).isEqualTo(RefusalKind.UNDECIDED);

@@ -68,13 +68,11 @@ public final class NeighbourCluster {
         .allMatch(id -> other.node(id).members().hasRecorded(other.voters()));
   }
 
-  /// A clone whose original does not answer cannot be told from a member that has moved. The same
-  /// holds until the receiver's log has the directory with which the original has rejoined.
+  /// A clone whose original does not answer cannot be told from a member that has moved.
   private boolean hearsOriginal(NodeId id) {
     NodeRun run = world.node(shared).run();
     return run != null
         && run.connections().isAnsweredBy(world.node(id))
-        && !world.node(shared).members().hasOtherIncarnation(id, world.node(id).incarnation())
         && world.machines().stream().noneMatch(SimulatedNode::lostDisk);
   }
 }

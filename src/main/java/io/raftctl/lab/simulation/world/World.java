@@ -368,7 +368,8 @@ public final class World {
     SortedMap<NodeId, String> recorded = safety.members().addresses();
     // A node that was added again reports no address while its own log still has it removed.
     return mover.canWork()
-        && (config.membersStay() || safety.members().rejoinsOf(mover.id()) == 0)
+        && (config.membersStay()
+            || mover.members().rejoinsOf(mover.id()) == safety.members().rejoinsOf(mover.id()))
         && recorded.containsKey(mover.id())
         && safety.members().members().stream()
             .allMatch(member -> node(member).address().toString().equals(recorded.get(member)));
