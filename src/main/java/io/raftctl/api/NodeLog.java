@@ -1,6 +1,8 @@
 package io.raftctl.api;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Takes the lines for the operator of a node, on any thread. [#accept] takes those of the level
@@ -23,6 +25,11 @@ public interface NodeLog extends Consumer<String> {
   }
 
   default void debug(String line) {}
+
+  /// The time for which the reader of the log has taken no line; empty unless that is unusual.
+  default Optional<Duration> blockedTime() {
+    return Optional.empty();
+  }
 
   /// Whether a line for [#debug] is worth making.
   default boolean showsDebug() {

@@ -1,11 +1,15 @@
 package io.raftctl.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
 import io.raftctl.api.health.ClusterHealth;
+import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.logic.Failure;
@@ -14,10 +18,14 @@ import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +57,11 @@ final class Survey<T> implements AutoCloseable {
   private record Arrival(Address node, Exchange.Result result) {}
 
   /// Either the value or the failure is null.
-  private record Reply<T>(Address node, @Nullable T value, @Nullable Failure failure) {}
+  private record Reply<T>(Address node, @Nullable T value, @Nullable Failure failure) {
+    boolean isUnconnected() {
+      return failure != null && !failure.answered() && failure.code() == ErrorCode.UNAVAILABLE;
+    }
+  }
 
   private final ClientCredentials credentials;
   private final String path;
@@ -207,6 +219,7 @@ final class Survey<T> implements AutoCloseable {
   static ClusterHealth health(Endpoints endpoints, Deadline deadline) {
     List<ClusterHealth> views = new ArrayList<>();
     Set<Address> asked = new HashSet<>(endpoints.all());
+    Set<Address> unconnected = new HashSet<>();
     try (var survey =
         new Survey<ClusterHealth>(
             endpoints.credentials(), "/v1/health", ClusterHealth::of, deadline)) {
@@ -217,13 +230,48 @@ final class Survey<T> implements AutoCloseable {
         if (reply.value != null) {
           views.add(reply.value);
           missingMembers(reply.value).filter(asked::add).forEach(survey::ask);
+        } else if (reply.isUnconnected() && endpoints.all().contains(reply.node)) {
+          unconnected.add(reply.node);
         }
       }
       views.sort(Comparator.comparingInt(view -> -view.nodes().size()));
-      return views.stream()
-          .reduce(ClusterHealth::completedBy)
-          .orElseThrow(() -> survey.unanswered(endpoints));
+      ClusterHealth health =
+          views.stream()
+              .reduce(ClusterHealth::completedBy)
+              .orElseThrow(() -> survey.unanswered(endpoints));
+      return new ClusterHealth(
+          health.members(),
+          health.nodes(),
+          failuresOfServing(health, unconnected, endpoints.credentials(), deadline));
     }
+  }
+
+  /// Asks those of the endpoints again whose nodes serve by the reports of their peers, because
+  /// they may have started in between.
+  ///
+  /// @return by the ids of the nodes, the reasons why there is still no connection
+  private static SortedMap<String, String> failuresOfServing(
+      ClusterHealth health,
+      Set<Address> endpoints,
+      ClientCredentials credentials,
+      Deadline deadline) {
+    Map<Address, String> serving = new HashMap<>();
+    for (NodeHealth node : health.nodes()) {
+      Address address = Address.endpointOrNull(health.members().getOrDefault(node.id(), ""));
+      if (endpoints.contains(address) && node.status().details().state().equals("serving")) {
+        serving.put(address, node.id());
+      }
+    }
+    SortedMap<String, String> failures = new TreeMap<>();
+    try (var survey = ofNodes(List.copyOf(serving.keySet()), credentials, deadline)) {
+      Reply<NodeReport> reply;
+      while ((reply = survey.next(BETTER_STATUS_MAX)) != null) {
+        if (reply.isUnconnected()) {
+          failures.put(serving.get(reply.node), requireNonNull(reply.failure).problem().message());
+        }
+      }
+    }
+    return failures;
   }
 
   private static Stream<Address> missingMembers(ClusterHealth view) {

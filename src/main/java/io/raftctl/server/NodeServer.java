@@ -4,6 +4,8 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
+import io.raftctl.api.health.Duty;
+import io.raftctl.api.health.DutyReport;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
@@ -228,6 +230,12 @@ public final class NodeServer implements AutoCloseable {
     Connections connections =
         new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
     new ConnectionLimit(connections, node.duties(), new VirtualThreads(node, io)).start();
+    node.duties().add(() -> traffic.corruptMessages().report(System.nanoTime()));
+    node.duties()
+        .add(
+            () ->
+                log.blockedTime()
+                    .map(it -> new DutyReport(Duty.WRITE_LOG_LINES, it.toMillis(), "")));
     HttpPort operatorPort =
         bindPorts(served, admin, page, peerService(faults, traffic), connections);
     // Not earlier: if this node is started twice, the second process finds its ports in use, and

@@ -47,6 +47,12 @@ public final class MessageCounts {
   /// address, or with a malformed message.
   private final LongAdder refused = new LongAdder();
 
+  private final CorruptMessages corruptMessages = new CorruptMessages();
+
+  public CorruptMessages corruptMessages() {
+    return corruptMessages;
+  }
+
   public LongAdder sent() {
     return sent;
   }

@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.health.HealthFinding.Kind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members the addresses of all members, by id
 /// @param nodes those that have answered
-public record ClusterHealth(SortedMap<String, String> members, List<NodeHealth> nodes) {
+/// @param clientFailures by id, the reasons why the asking client cannot connect to members
+public record ClusterHealth(
+    SortedMap<String, String> members,
+    List<NodeHealth> nodes,
+    SortedMap<String, String> clientFailures) {
+  public ClusterHealth(SortedMap<String, String> members, List<NodeHealth> nodes) {
+    this(members, nodes, Collections.emptySortedMap());
+  }
+
   public ClusterHealth {
     nodes = nodes.stream().sorted(Comparator.comparing(NodeHealth::id)).toList();
   }

@@ -11,8 +11,10 @@ public enum Duty {
   APPLY("apply entries"),
   SAVE_SNAPSHOTS("save snapshots"),
   FOLLOW("follow its leader"),
+  RECEIVE("receive intact messages"),
   ACCEPT_CONNECTIONS("accept all connections"),
   LOAD_CERTIFICATES("load its certificates"),
+  WRITE_LOG_LINES("write to its standard error"),
   RUN_PROGRAM("run its --exec program"),
   AGREE("reproduce the results of its --exec program");
 

@@ -41,6 +41,8 @@ final class DutyFindings {
       case APPLY -> Kind.STALLED_APPLY;
       case SAVE_SNAPSHOTS -> Kind.SNAPSHOTS_FAIL;
       case FOLLOW -> Kind.STALLED_FOLLOWER;
+      case RECEIVE -> Kind.CORRUPT_MESSAGES;
+      case WRITE_LOG_LINES -> Kind.BLOCKED_OUTPUT;
       case ACCEPT_CONNECTIONS -> Kind.CONNECTION_LIMIT;
       case LOAD_CERTIFICATES -> Kind.WRONG_CERTIFICATE;
       case RUN_PROGRAM -> Kind.PROGRAM_FAILS;
@@ -67,6 +69,12 @@ final class DutyFindings {
           "Remove the cause of this error. The node tries again by itself, and its log grows until"
               + " then.";
       case FOLLOW -> "Remove the cause of this error. The node tries again by itself.";
+      case RECEIVE ->
+          "Check the network devices and the memory of both hosts. Use TLS, which also protects"
+              + " the requests of clients.";
+      case WRITE_LOG_LINES ->
+          "Check the program that reads it, such as journald or the container runtime. The node"
+              + " keeps working, and drops log lines.";
       case ACCEPT_CONNECTIONS ->
           "Find the clients with 'ss -tn', and compare their number with the node's limits for"
               + " connections and open files (docs/reference/limits.md).";

@@ -22,6 +22,9 @@ public record DutyReport(Duty duty, long millis, String error) {
     if (duty == Duty.AGREE) {
       return "has a program whose results diverge: " + error;
     }
+    if (duty == Duty.RECEIVE) {
+      return "has dropped corrupt messages in the last %s: %s".formatted(time, error);
+    }
     if (fails()) {
       return millis < 1_000
           ? "is unable to %s: %s".formatted(duty.work(), error)

@@ -27,6 +27,7 @@ public record HealthFinding(Kind kind, @Nullable String node, String evidence, S
     NOT_RUNNING,
     CONNECTION_LIMIT,
     FREQUENT_RESTARTS,
+    CORRUPT_MESSAGES,
     PACKET_LOSS,
     UNREACHABLE,
     ONE_WAY_LINK,
@@ -41,6 +42,7 @@ public record HealthFinding(Kind kind, @Nullable String node, String evidence, S
     DISK_NEARLY_FULL,
     HEAP_NEARLY_FULL,
     QUOTA_NEARLY_FULL,
+    BLOCKED_OUTPUT,
     CERTIFICATE_EXPIRY,
     MIXED_VERSIONS;
 

@@ -29,6 +29,7 @@ final class LinkFindings {
     cluster.nodes().forEach(checks::checkCertificate);
     checks.checkLinks();
     checks.checkConflicts();
+    cluster.clientFailures().forEach(checks::checkClientFailure);
     return checks.found;
   }
 
@@ -48,6 +49,20 @@ final class LinkFindings {
               "Node %s has cut these links on request: %s."
                   .formatted(node.id(), String.join(", ", node.status().blockedLinks())),
               "Run 'raftctl unblock %s'.".formatted(node.id())));
+    }
+  }
+
+  /// Peers keep their connections, so they do not notice if a node gets no new ones.
+  private void checkClientFailure(String id, String reason) {
+    if (found.stream().noneMatch(it -> id.equals(it.node()))) {
+      found.add(
+          new HealthFinding(
+              Kind.UNREACHABLE,
+              id,
+              "This host cannot connect to node %s, although its peers reach it: %s."
+                  .formatted(id, reason),
+              "Check the firewalls, the routes and the connection tracking between the two hosts."
+                  + " Its peers may be unable to connect again too."));
     }
   }
 

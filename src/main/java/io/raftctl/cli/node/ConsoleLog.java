@@ -5,9 +5,11 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The log of a node on standard error, as text or as one object of JSON a line.
 public final class ConsoleLog implements NodeLog {
@@ -24,17 +26,17 @@ public final class ConsoleLog implements NodeLog {
     }
   }
 
-  private final Console console;
+  private final LogOutput output;
   private final String node;
   private volatile Level lowest;
   private final boolean isJson;
 
   /// @param lowest lines of a lower level are left out
   public ConsoleLog(Console console, String node, Level lowest, boolean isJson) {
-    this.console = console;
     this.node = node;
     this.lowest = lowest;
     this.isJson = isJson;
+    this.output = new LogOutput(console.err(), this::droppedNotice);
   }
 
   @Override
@@ -67,10 +69,23 @@ public final class ConsoleLog implements NodeLog {
     return lowest == Level.DEBUG;
   }
 
+  @Override
+  public Optional<Duration> blockedTime() {
+    return output.blockedTime();
+  }
+
   private void write(Level level, String line) {
-    if (level.compareTo(lowest) < 0) {
-      return;
+    if (level.compareTo(lowest) >= 0) {
+      output.write(format(level, line));
     }
+  }
+
+  private String droppedNotice(long count) {
+    return format(
+        Level.WARN, "dropped %d log lines, because nothing has read them".formatted(count));
+  }
+
+  private String format(Level level, String line) {
     String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
     String word = level.name().toLowerCase(Locale.ROOT);
     String text =
@@ -78,6 +93,6 @@ public final class ConsoleLog implements NodeLog {
             ? JsonWriter.string(
                 JsonData.of("level", word).and("ts", time).and("node", node).and("msg", line))
             : time + " " + word + " node " + node + ": " + line;
-    console.err().append(text + "\n").flush();
+    return text + "\n";
   }
 }

@@ -134,9 +134,10 @@ public final class ForegroundNode {
       return report.fail(refusal(settings.id(), reason.problem(), advice(reason.kind(), advice)));
     }
     String reason = server.halted().join();
+    boolean hasRemedy = reason.contains("; ");
     return report.failed(
         "node " + settings.id() + " stopped itself: " + reason,
-        "find the cause before you start it again");
+        hasRemedy ? "" : "find the cause before you start it again");
   }
 
   private static String advice(RefusalKind kind, String otherwise) {

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 
 /// Converts each [Message] to protobuf and back.
 ///
@@ -55,6 +56,15 @@ final class MessageCodec {
   /// The largest valid number of requested entries. No correct node requests that many. The limit
   /// protects the receiver, which looks up each entry.
   private static final int WANTED_MAX = 4096;
+
+  /// The data of an entry have changed on their way. The checksum of TCP misses some of that.
+  static final class CorruptEntryException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    private CorruptEntryException() {
+      super("an entry with a wrong checksum");
+    }
+  }
 
   private MessageCodec() {}
 
@@ -164,9 +174,16 @@ final class MessageCodec {
               .setKind(kind(entry.kind()))
               // The data of an entry never change, so no copy is needed.
               .setData(UnsafeByteOperations.unsafeWrap(entry.data()))
+              .setChecksum(checksum(entry.data()))
               .build());
     }
     return wire;
+  }
+
+  private static int checksum(byte[] data) {
+    CRC32C crc = new CRC32C();
+    crc.update(data);
+    return (int) crc.getValue();
   }
 
   private static EntriesReply.Builder entriesReply(Message.EntriesReply message) {
@@ -372,6 +389,9 @@ final class MessageCodec {
     for (LogEntry entry : wire) {
       EntryId id = new EntryId(number(entry.getTerm(), "term"), number(entry.getIndex(), "index"));
       byte[] data = entry.getData().toByteArray();
+      if (entry.hasChecksum() && entry.getChecksum() != checksum(data)) {
+        throw new CorruptEntryException();
+      }
       Entry.Kind kind = kind(entry.getKind());
       if (kind == Entry.Kind.CONFIGURATION) {
         // The core interprets configuration entries as soon as it has them, so they must be valid.

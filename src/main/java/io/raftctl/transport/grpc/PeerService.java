@@ -63,10 +63,15 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     return new Inbound(answers);
   }
 
-  private static List<Message> decode(PeerBatch batch, NodeId from, NodeId self) {
+  /// A corrupt message counts as lost, so Raft sends its entries again.
+  private List<Message> decode(PeerBatch batch, NodeId from, NodeId self) {
     List<Message> messages = new ArrayList<>(batch.getMessagesCount());
     for (PeerMessage message : batch.getMessagesList()) {
-      messages.add(MessageCodec.decode(message, from, self));
+      try {
+        messages.add(MessageCodec.decode(message, from, self));
+      } catch (MessageCodec.CorruptEntryException e) {
+        traffic.corruptMessages().arrived(from, System.nanoTime());
+      }
     }
     return messages;
   }

@@ -108,6 +108,8 @@ class ClusterHealthTest {
           2.duty=save-snapshots 2.error="denied" | 1 | snapshots-fail | snapshots for 7 s: denied
           2.duty=follow 2.error="denied" 1>2.stalledMillis=5000 | 0 | stalled-follower | denied
           2.duty=accept-connections 2.error="full" | 1 | connection-limit | open files
+          2.duty=receive 2.error="3" | 1 | corrupt-messages | corrupt messages in the last 7 s: 3
+          2.duty=write-log-lines | 1 | blocked-output | to its standard error for 7 s
           2.duty=agree 2.error="entry7" | 1 | program-diverges | entry7
           3.slowSyncMillis=300 | 1 | slow-disk | 300 ms
           3.blockedMillis=9000 | 0 | slow-disk | for 9 s

@@ -99,6 +99,23 @@ class DutiesEndToEndTest {
   }
 
   @Test
+  void nodeKeepsWorkingWhileNothingReadsItsLog() throws Exception {
+    prepare(1);
+    String script =
+        """
+        mkfifo log
+        exec "$RAFTCTL" node --id=1 --listen="$ADDRESS" --http=127.0.0.1:0 --ready-file=1.ready \\
+          --log-level=debug 2<>log
+        """;
+    shell.start("1", shell.script(script).with("ADDRESS", addresses.getFirst()));
+
+    shell.submit("incr n\n".repeat(3_000)).assertExit(0);
+
+    assertThat(awaitCheck("blocked-output: Node 1")).contains("writes work");
+    shell.assertOk("3000\n", "get", "n");
+  }
+
+  @Test
   void followerThatCrashesAgainAndAgainShowsWhileItRuns() throws Exception {
     start(3);
     for (int crash = 0; crash < 3; crash++) {
