@@ -47,14 +47,20 @@ public record NodeConfig(
           false,
           true);
 
-  /// These settings with files that are small, but have the proportions of production. The rules
-  /// for free space depend on them.
+  /// These settings with files and messages that are small, but have the proportions of production.
+  /// The rules for free space depend on them.
   NodeConfig toScale() {
     int segment = 2 << 10;
     ValueOptions scaled =
         new ValueOptions(values.smallBytesMax(), 2 * segment, segment, values.oldStateBytesMax());
+    var sent =
+        new RaftConfig.Limits(
+            Math.min(limits.messageBytesMax(), segment / 2),
+            Math.min(limits.inflightBytesMax(), segment / 2),
+            limits.uncommittedBytesMax(),
+            limits.cacheBytesMax());
     return new NodeConfig(
-        electionTicks, features, segment, 4L * segment, limits, sessions, scaled, false, true);
+        electionTicks, features, segment, 4L * segment, sent, sessions, scaled, false, true);
   }
 
   public boolean isToScale() {
