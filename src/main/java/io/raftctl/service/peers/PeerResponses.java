@@ -9,6 +9,7 @@ import io.raftctl.transport.PeerConnections.Response;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -78,6 +79,17 @@ final class PeerResponses {
   synchronized void retain(Collection<NodeId> peers) {
     latest.keySet().retainAll(peers);
     tried.retainAll(peers);
+  }
+
+  /// @return the peers that had refused this node
+  synchronized List<NodeId> forgetRefusals() {
+    List<NodeId> refusing =
+        latest.entrySet().stream()
+            .filter(it -> it.getValue().refusal() != null)
+            .map(Map.Entry::getKey)
+            .toList();
+    latest.replaceAll((_, it) -> new Response(it.address(), it.greeting(), null));
+    return refusing;
   }
 
   synchronized SortedMap<NodeId, Response> all() {

@@ -7,6 +7,7 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.service.Background;
 import io.raftctl.service.admin.Peers;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,9 @@ public final class Peering implements PeerConnections.Observer {
 
   /// Only [#check] changes it.
   private final AtomicInteger intervalsWithoutLeader = new AtomicInteger();
+
+  /// How often this node had returned to the cluster at the last check.
+  private final AtomicLong rejoins = new AtomicLong();
 
   /// @param process see [Greeting]
   /// @param formats the newest version of the shared formats that this node understands
@@ -165,7 +170,12 @@ public final class Peering implements PeerConnections.Observer {
       expulsion.complete(claimed);
       return;
     }
-    Exclusion exclusion = new Exclusion(status, local.identity(), responses.all());
+    NodeIdentity identity = local.identity();
+    if (identity != null && rejoins.getAndSet(identity.rejoins()) < identity.rejoins()) {
+      // Peers that lag may have refused this node while it could not show that it has returned.
+      responses.forgetRefusals().forEach(known::probe);
+    }
+    Exclusion exclusion = new Exclusion(status, identity, responses.all());
     if (exclusion.isMismatched(peers.size())) {
       mismatched.complete(null);
     }

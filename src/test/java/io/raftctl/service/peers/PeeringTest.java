@@ -341,6 +341,19 @@ class PeeringTest {
     }
 
     @Test
+    void refusalsFromBeforeTheReturnOfANodeDoNotEndIt() {
+      refuses(2, member(2), RefusalKind.EXCLUDED);
+      refuses(3, member(3), RefusalKind.EXCLUDED);
+      runWith(OURS.rejoining(id(1), 11), 11, false);
+      one.passSeconds(60);
+      assertThat(peering.expulsion()).isNotDone();
+
+      refuses(2, member(2), RefusalKind.EXCLUDED);
+      one.passSeconds(1);
+      assertThat(peering.expulsion()).isDone();
+    }
+
+    @Test
     void copyEndsWhenAMajorityRefusesIt() {
       refuses(2, member(2), RefusalKind.DUPLICATE);
       one.passSeconds(5);
