@@ -127,6 +127,7 @@ public final class AsyncApplier implements Applier {
     if (!applied.equals(EntryId.NONE)) {
       base = applier.state();
       continueAfter(base);
+      digests.adaptTo(base.state().machine());
       replies.restored(applied.index());
     }
     machine.runCallsBy(calls);
@@ -273,6 +274,7 @@ public final class AsyncApplier implements Applier {
       batch.clear();
       replies.restored(state.last().index());
       applier.restore(state);
+      digests.adaptTo(state.state().machine());
     }
     synchronized (this) {
       installing = installing == state ? null : installing;
@@ -344,6 +346,7 @@ public final class AsyncApplier implements Applier {
     AppliedState now = machine.savable() && !behind ? applier.state() : null;
     if (now != null) {
       base = now;
+      digests.adaptTo(now.state().machine());
     }
     answerTakers(now);
   }

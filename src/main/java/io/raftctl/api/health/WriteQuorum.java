@@ -133,10 +133,15 @@ public final class WriteQuorum {
     return failureTolerance(working.size(), group.size() / 2 + 1, reach);
   }
 
-  /// Whether commits would go on at their usual speed if they depended on this voter.
+  /// Whether commits would go on at their usual speed if they depended on this voter. One that
+  /// gives no report may be stopping.
   private boolean isPrompt(String voter) {
     boolean runs =
-        cluster.node(voter).stream().noneMatch(it -> it.measurements().reports(Duty.RUN));
+        cluster.node(voter).stream()
+            .anyMatch(
+                it ->
+                    !it.measurements().reports(Duty.RUN)
+                        && !it.status().details().state().equals("stopping"));
     return runs
         && cluster.node(Objects.requireNonNull(leader)).stream()
             .noneMatch(

@@ -78,6 +78,12 @@ public final class ClientOptions {
     return new AdminClient(client(console));
   }
 
+  /// The same for a request that needs a longer time limit than the command's other ones.
+  public AdminClient admin(Console console, Duration unlessGiven) throws IOException {
+    return new AdminClient(
+        new ClusterClient(endpoints(console), Options.valueOr(timeout, unlessGiven)));
+  }
+
   /// The nodes of the cluster, from the option, the environment, the file of a local cluster, or
   /// the default address. They have the certificates and the token of these options.
   public Endpoints endpoints(Console console) throws IOException {

@@ -10,12 +10,16 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `snapshot`: saves a live cluster's state, and makes new clusters of it.
 public final class SnapshotCommand extends Subcommand {
+  /// A program may take so long for its snapshot, by the default of `--exec-timeout`.
+  private static final Duration TAKE_TIME = Duration.ofMinutes(1);
+
   private final PositionalParamSpec action =
       syntax.choice("ACTION", List.of("save", "restore", "verify", "ls", "take"), "");
   private final PositionalParamSpec file =
@@ -47,7 +51,7 @@ public final class SnapshotCommand extends Subcommand {
       restore FILE|-  create the data directory of one node of a new cluster
       verify FILE|-   check every byte; exit code 1: the file is corrupt
       ls [DIR]        list the snapshots of a data directory (default: raftctl-data/1)
-      take            make each node store a snapshot on its own disk
+      take            make each node store a snapshot on its own disk; --timeout is 1m for each
 
     restore and verify also accept etcd snapshots.
 
@@ -78,7 +82,7 @@ public final class SnapshotCommand extends Subcommand {
     }
     if (chosen.equals("take")) {
       return name == null
-          ? take(client.admin(report.console()), report)
+          ? take(client.admin(report.console(), TAKE_TIME), report)
           : report.misused("snapshot take needs no file", "use 'snapshot save' for a backup");
     }
     if (name == null) {

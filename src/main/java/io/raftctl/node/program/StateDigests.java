@@ -84,7 +84,13 @@ public final class StateDigests {
     }
   }
 
-  private void add(long index, StateMachine.State state) {
+  /// Adapts the interval to a state that the node has loaded or saved. A digest of a large state
+  /// holds up the commands on all nodes at once.
+  public void adaptTo(StateMachine.State state) {
+    var _ = measure(state);
+  }
+
+  private Checksum measure(StateMachine.State state) {
     Checksum written = new Checksum();
     try {
       state.write(written);
@@ -92,6 +98,11 @@ public final class StateDigests {
       throw new UncheckedIOException(e); // The state is in memory.
     }
     entriesBetween = Long.highestOneBit(Math.max(ENTRIES_MIN, written.bytes / BYTES_PER_ENTRY));
+    return written;
+  }
+
+  private void add(long index, StateMachine.State state) {
+    Checksum written = measure(state);
     TreeMap<Long, Integer> next = new TreeMap<>(recent);
     next.put(index, (int) written.crc.getValue());
     if (next.size() > KEPT) {

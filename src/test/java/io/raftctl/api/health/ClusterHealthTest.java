@@ -133,6 +133,13 @@ class ClusterHealthTest {
   }
 
   @Test
+  void stoppingNodeIsNoSpareAlthoughItStillStoresEntries() throws JsonParserException {
+    for (ClusterHealth health : List.of(health("3.state=\"stopping\""), health("", "1", "2"))) {
+      assertThat(health.quorum().summary()).endsWith("writes work, but no more nodes can fail.");
+    }
+  }
+
+  @Test
   void lateAnswersOrRetransmissionsAloneAreNoPacketLoss() throws JsonParserException {
     assertThat(health("1>3.latePercent=40 2.retransmittedPercent=9").findings()).isEmpty();
   }
