@@ -92,6 +92,8 @@ final class FinalAgreement {
     List<NodeId> members =
         leader.members().members().stream()
             .filter(it -> !world.node(it).directory().isExcluded())
+            // A late request may have added a node that never comes up.
+            .filter(it -> !leader.members().joining().contains(it))
             .toList();
     for (NodeId member : members) {
       world
@@ -116,22 +118,25 @@ final class FinalAgreement {
         leader.leads() && leader.term() == term, "distance: no leader lasts: %s", world.machines());
   }
 
-  /// The additional time for a snapshot between distant nodes. If its parts overtake each other,
-  /// each takes a round trip, and a world may have parts of 60 bytes.
+  /// The additional time for a snapshot between distant nodes. If its parts overtake each other, or
+  /// only one may be in flight, each takes a round trip, and a world may have parts of 60 bytes. A
+  /// power loss may have damaged the first parts, which shows only at the end, so there is time for
+  /// two transfers.
   private long snapshotMicros() {
     LinkConfig links = world.config().links();
     long parts =
         world.safety().snapshotBytesMax() / world.config().core().limits().messageBytesMax();
-    return links.reorders() ? parts * 2 * links.distanceMicros() : 0;
+    return links.reorders() || hasOneMessageInFlight() ? 2 * parts * 2 * links.distanceMicros() : 0;
   }
 
   /// The additional time for the log, if only one entry at a time may be in flight to a peer.
   private long logMicros() {
     long entries = running().mapToLong(raft -> raft.last().index()).max().orElse(0);
-    long inflightBytesMax = world.config().core().limits().inflightBytesMax();
-    return inflightBytesMax > ENTRY_BYTES_MAX
-        ? 0
-        : entries * 2 * world.config().links().distanceMicros();
+    return hasOneMessageInFlight() ? entries * 2 * world.config().links().distanceMicros() : 0;
+  }
+
+  private boolean hasOneMessageInFlight() {
+    return world.config().core().limits().inflightBytesMax() <= ENTRY_BYTES_MAX;
   }
 
   /// The additional time for a joining node that never catches up: the leader removes it after 200
