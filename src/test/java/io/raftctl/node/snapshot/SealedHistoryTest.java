@@ -162,6 +162,22 @@ class SealedHistoryTest {
     assertThat(restarted().state()).isEqualTo(before);
   }
 
+  /// A cleaning would otherwise copy such a value twice, or move only one of the two objects.
+  @Test
+  void keyAndBlockShareALargeValueAlsoAfterARestart() throws Exception {
+    putMixed();
+    node.snapshot();
+    node = restarted();
+
+    KeySpace space = node.space();
+    KeyRange key = KeyRange.key(Bytes.of("cold199"));
+    KeyValue current = space.pairs(key).iterator().next();
+    KeyValue written = space.events(current.modRevision(), key).getFirst().pair();
+
+    assertThat(current.modRevision()).isLessThan(space.blocks().getLast().end());
+    assertThat(written.largeValue()).isNotNull().isSameAs(current.largeValue());
+  }
+
   @Test
   void peersGetTheSameSnapshotAsFromANodeWithoutBlocks() {
     putMixed();

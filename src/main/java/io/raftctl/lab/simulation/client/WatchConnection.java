@@ -53,6 +53,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
 
   private Runnable onReply = () -> {};
   private boolean hasReported;
+  private boolean isReleased;
 
   /// The time at which the node stopped sending, because the client did not read.
   private long blockedNanos;
@@ -88,6 +89,9 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   }
 
   private void open(SimulatedServices services, WatchRequest.Create create) {
+    if (isReleased) {
+      return; // A node that was paused may get the end of the stream first.
+    }
     Budget.Account account = services.newAccount();
     memory = services.tryOpenStream(account, STREAM_BYTES);
     if (memory == null) {
@@ -193,6 +197,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   }
 
   private void release(SimulatedServices services) {
+    isReleased = true;
     if (stream != null && memory != null) {
       stream.onCancel();
       services.budgetUse().returned(Share.STREAMS, STREAM_BYTES);

@@ -26,7 +26,7 @@ public final class ReadSizes extends AdaptiveRecvByteBufAllocator {
   @SuppressWarnings("deprecation") // Netty's own allocators return this type.
   public Handle newHandle() {
     return new DelegatingHandle(super.newHandle()) {
-      /// A long buffer takes a chunk of the pool for itself, which is costly for a few bytes.
+      // A long buffer takes a chunk of the pool for itself, which is costly for a few bytes.
       private boolean wasLong;
 
       @Override
