@@ -175,7 +175,9 @@ class NamedFaultsTest {
       assertThat(chosen.links().lossRate()).isZero();
       assertThat(chosen.core().segmentBytes()).isEqualTo(drawn.core().segmentBytes());
       assertThat(chosen.core().features()).isEqualTo(drawn.core().features());
-      assertThat(chosen.core().limits()).isEqualTo(drawn.core().limits());
+      // Only a world without named faults is scaled.
+      var alike = drawn.core().isToScale() ? chosen.core().toScale() : chosen.core();
+      assertThat(alike.limits()).isEqualTo(drawn.core().limits());
       assertThat(chosen.core().electionTicks()).isEqualTo(drawn.core().electionTicks());
       assertThat(RandomWorlds.of(seed, new RunOptions(drawn.nodes(), null)))
           .isEqualTo(RandomWorlds.of(seed, RunOptions.NONE));

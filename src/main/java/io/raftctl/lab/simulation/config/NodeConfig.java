@@ -49,7 +49,7 @@ public record NodeConfig(
 
   /// These settings with files and messages that are small, but have the proportions of production.
   /// The rules for free space depend on them.
-  NodeConfig toScale() {
+  public NodeConfig toScale() {
     int segment = 2 << 10;
     ValueOptions scaled =
         new ValueOptions(values.smallBytesMax(), 2 * segment, segment, values.oldStateBytesMax());
