@@ -25,11 +25,10 @@ public final class HeapSizing {
   /// The space that even a small heap leaves for the young generation.
   private static final long YOUNG_BYTES_MIN = 32 << 20;
 
-  /// Markings are costly, so a busy node may keep the garbage of five to ten seconds, up to this
-  /// size. It keeps more if there are more data to mark.
+  /// Markings are costly, so a busy node may keep the garbage of five seconds, up to this size.
   private static final long GARBAGE_BYTES_BUSY = 128 << 20;
 
-  private static final int GARBAGE_INTERVALS = 20;
+  private static final int GARBAGE_INTERVALS = 10;
 
   /// A marking begins when the heap has grown by so many young generations since the last one, or
   /// by a quarter of large data. G1 still adds regions when collections take much of the time, and
@@ -154,9 +153,9 @@ public final class HeapSizing {
 
   /// The size of a heap that is marked when it has as much garbage as these data may have.
   private long wanted(long liveBytes) {
-    long ofLoad =
-        Math.min(Math.clamp(liveBytes * 3 / 2, promoted / 2, promoted), GARBAGE_BYTES_BUSY);
-    long garbage = Math.max(Math.max(liveBytes / 3, GARBAGE_BYTES_MIN), ofLoad);
+    long garbage =
+        Math.max(
+            Math.max(liveBytes / 3, GARBAGE_BYTES_MIN), Math.min(promoted, GARBAGE_BYTES_BUSY));
     long oldBytes = liveBytes + garbage;
     return Math.max(oldBytes * 100 / markedPercent, oldBytes + YOUNG_BYTES_MIN);
   }
