@@ -246,8 +246,8 @@ final class Survey<T> implements AutoCloseable {
     }
   }
 
-  /// Asks those of the endpoints again whose nodes serve by the reports of their peers, because
-  /// they may have started in between.
+  /// Retries each endpoint whose node is serving, according to its peers. That node may have
+  /// started after the first attempt.
   ///
   /// @return by the ids of the nodes, the reasons why there is still no connection
   private static SortedMap<String, String> failuresOfServing(

@@ -65,7 +65,7 @@ final class LogOutput {
     queuedChars += line.length();
   }
 
-  /// Once the reader is behind, no caller waits until it has caught up.
+  /// Callers do not wait at all while the reader has been behind for longer than [#WAIT_MAX].
   private void awaitWritten(long count) {
     long endNanos = behindSinceNanos + WAIT_MAX.toNanos();
     try {

@@ -51,7 +51,7 @@ public final class Peering implements PeerConnections.Observer {
   /// Only [#check] changes it.
   private final AtomicInteger intervalsWithoutLeader = new AtomicInteger();
 
-  /// How often this node had returned to the cluster at the last check.
+  /// The value of [NodeIdentity#rejoins] at the last check.
   private final AtomicLong rejoins = new AtomicLong();
 
   /// @param process see [Greeting]
