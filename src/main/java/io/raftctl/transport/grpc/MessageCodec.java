@@ -37,7 +37,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /// Converts each [Message] to protobuf and back.
 ///
@@ -174,16 +173,10 @@ final class MessageCodec {
               .setKind(kind(entry.kind()))
               // The data of an entry never change, so no copy is needed.
               .setData(UnsafeByteOperations.unsafeWrap(entry.data()))
-              .setChecksum(checksum(entry.data()))
+              .setChecksum(Entry.checksum(entry.data()))
               .build());
     }
     return wire;
-  }
-
-  private static int checksum(byte[] data) {
-    CRC32C crc = new CRC32C();
-    crc.update(data);
-    return (int) crc.getValue();
   }
 
   private static EntriesReply.Builder entriesReply(Message.EntriesReply message) {
@@ -389,7 +382,7 @@ final class MessageCodec {
     for (LogEntry entry : wire) {
       EntryId id = new EntryId(number(entry.getTerm(), "term"), number(entry.getIndex(), "index"));
       byte[] data = entry.getData().toByteArray();
-      if (entry.hasChecksum() && entry.getChecksum() != checksum(data)) {
+      if (entry.hasChecksum() && entry.getChecksum() != Entry.checksum(data)) {
         throw new CorruptEntryException();
       }
       Entry.Kind kind = kind(entry.getKind());
