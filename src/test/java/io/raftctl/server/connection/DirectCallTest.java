@@ -25,6 +25,7 @@ import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.service.budget.Share;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.RawHttp2;
+import io.raftctl.transport.grpc.bypass.Bypass;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -209,7 +210,9 @@ class DirectCallTest {
       }
       Await.until("all have arrived", () -> calls.size() == 4);
     }
-    assertThat(calls).containsExactly("true 00ff", "true 00ff", "true 01", "false 02");
+    boolean direct = Bypass.IS_ON; // This test also runs with the fast paths off.
+    assertThat(calls)
+        .containsExactly(direct + " 00ff", direct + " 00ff", direct + " 01", "false 02");
   }
 
   @Test
