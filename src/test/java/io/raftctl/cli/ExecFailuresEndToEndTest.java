@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExecFailuresEndToEndTest {
   private static final String BANK =
       """
-      import json, os, sys
+      import json, os, sys, time
       mistakes = open("mistakes." + os.environ["RAFTCTL_NODE"]).read()
       if "start" in mistakes: sys.exit(1)
       balance, secret = 0, 0
@@ -30,6 +30,7 @@ class ExecFailuresEndToEndTest {
           message = json.loads(line)
           kind, command = message["type"], message.get("command")
           if kind in mistakes: sys.exit(3)
+          if kind == "snapshot" and "slow" in mistakes: time.sleep(6)
           if kind == "apply" and ("limit" not in mistakes or int(command) <= 100):
               balance += int(command)
               secret = os.getpid() if "random" in mistakes else 0
@@ -82,6 +83,13 @@ class ExecFailuresEndToEndTest {
     assertThat(List.of(backup.exit(), read.exit())).containsOnly(5);
     shell.assertOk("501\n", "submit", "1", "--timeout=30s");
     awaitFinding("snapshots-fail: Node 1");
+  }
+
+  @Test
+  void snapshotTakeWaitsLongerThanOtherCommands() throws Exception {
+    startCluster(1, "slow");
+
+    assertThat(shell.run("snapshot", "take").out()).startsWith("node 1 has a snapshot at index ");
   }
 
   @Test

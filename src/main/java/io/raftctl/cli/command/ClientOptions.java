@@ -80,8 +80,8 @@ public final class ClientOptions {
 
   /// The same for a request that needs a longer time limit than the command's other ones.
   public AdminClient admin(Console console, Duration unlessGiven) throws IOException {
-    return new AdminClient(
-        new ClusterClient(endpoints(console), Options.valueOr(timeout, unlessGiven)));
+    Endpoints cluster = endpoints(console);
+    return new AdminClient(new ClusterClient(cluster, timeout(cluster, unlessGiven)));
   }
 
   /// The nodes of the cluster, from the option, the environment, the file of a local cluster, or
@@ -133,6 +133,10 @@ public final class ClientOptions {
   /// The time limit of the command. The default is longer for a cluster that was started with
   /// `--slow`.
   public Duration timeout(Endpoints cluster) {
-    return Options.valueOr(timeout, standard.multipliedBy(cluster.slow()));
+    return timeout(cluster, standard);
+  }
+
+  private Duration timeout(Endpoints cluster, Duration unlessGiven) {
+    return Options.valueOr(timeout, unlessGiven.multipliedBy(cluster.slow()));
   }
 }
