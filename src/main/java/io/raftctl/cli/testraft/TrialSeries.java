@@ -97,6 +97,9 @@ final class TrialSeries {
       }
       outcome.omitted().forEach(title -> addGap(outcome.stage(), title + " (it needs more nodes)"));
       outcome.missed().keySet().forEach(title -> notChecked.add(title + " (not reached)"));
+      if (!outcome.missed().isEmpty() && required.contains(COURSE)) {
+        lowerTo(Trial.Result.UNDECIDED); // Otherwise a stage passes without the course's limits.
+      }
     }
     notChecked.addAll(trial.uncheckedRules().all());
     if (!required.isEmpty() && !trial.uncheckedRules().unrecognized().isEmpty()) {

@@ -9,6 +9,7 @@ import io.raftctl.lab.testraft.judge.Requirement;
 import io.raftctl.lab.testraft.network.LabControl;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
+import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ final class CourseLimits {
 
   /// TestRPCBytes fails if each entry is sent twice.
   private static final int SINGLE_COMMANDS = 5;
+
+  /// One reply in so many may be late.
+  private static final int LATE_ODDS = 10;
 
   /// A leader must repair so many entries in fewer round trips.
   private static final int CONFLICTING_ENTRIES = 16;
@@ -116,7 +120,7 @@ final class CourseLimits {
             .filter(entry -> entry.index() > last)
             .count();
     if (copies >= 2 * SINGLE_COMMANDS) {
-      requireIdleMachine();
+      requirePromptReplies();
       warn(
           "sent %s %d copies of %d entries without any fault, which is too much for TestRPCBytes",
           schedule.follower(), copies, SINGLE_COMMANDS);
@@ -126,7 +130,7 @@ final class CourseLimits {
     schedule.clients.write(schedule.leader(), 1);
     int count = network.sent(since, toFollower()).size();
     if (count > BURST_REQUESTS_MAX) {
-      requireIdleMachine();
+      requirePromptReplies();
       warn(
           "sent %s %d requests for %d commands, and TestCount allows %d",
           schedule.follower(), count, BURST_COMMANDS, BURST_REQUESTS_MAX);
@@ -179,7 +183,18 @@ final class CourseLimits {
     return ALL.from(schedule.leader()).to(schedule.follower()).but(MessageMatcher.REPLY);
   }
 
-  /// Late replies cause more requests, so a count on an overloaded machine proves nothing.
+  /// A right leader sends its entries again with each heartbeat until it has the reply. So a count
+  /// proves nothing if many replies take a good part of that interval.
+  private void requirePromptReplies() {
+    requireIdleMachine();
+    long promptMicros = cluster.heartbeatMicros() / 4;
+    List<Packet> replies = schedule.sent(ALL.answering(APPEND));
+    long late =
+        replies.stream().filter(it -> it.micros() - it.request().micros() > promptMicros).count();
+    Schedule.require(late <= replies.size() / LATE_ODDS, "the nodes answer slowly on this machine");
+  }
+
+  /// A count on an overloaded machine proves nothing.
   private void requireIdleMachine() {
     Schedule.require(!network.isOverloaded(schedule.startMicros()), "this machine is overloaded");
   }

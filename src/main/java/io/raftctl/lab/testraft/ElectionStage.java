@@ -45,7 +45,7 @@ final class ElectionStage extends Schedule {
         new Situation("the results of GetState", 3, knowsVotes, new CourseLimits(this)::getState)
             .needing(Feature.LAB),
         new Situation("the number of heartbeats", 3, knowsVotes, new CourseLimits(this)::heartbeats)
-            .needing(Feature.LAB));
+            .forCourseLimit());
   }
 
   /// Leaves the network alone. A busy machine may cause an election, but not many in a row.

@@ -62,7 +62,7 @@ final class PartitionStage extends Schedule {
             "a candidate that is refused again and again", 5, knowsLogs, this::refusedCandidate),
         new Situation(
                 "the repair of many entries", 3, knowsLogs, new CourseLimits(this)::longRepair)
-            .needing(Feature.LAB),
+            .forCourseLimit(),
         new Situation("random partitions", 2, true, clients::randomPartitions));
   }
 

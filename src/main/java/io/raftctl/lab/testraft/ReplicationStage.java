@@ -29,7 +29,7 @@ final class ReplicationStage extends Schedule {
         new Situation("a pause before applyCh", 1, true, this::pausedApply).needing(Feature.LAB),
         new Situation(
                 "the number of messages and bytes", 2, knowsLogs, new CourseLimits(this)::traffic)
-            .needing(Feature.LAB));
+            .forCourseLimit());
   }
 
   /// Clients write, compare and read without any fault, first at the leader and then at all nodes.
@@ -94,5 +94,6 @@ final class ReplicationStage extends Schedule {
     }
     require(cluster.ledTerm() == term(), "the leader changed too early");
     network.pass(end - network.now());
+    requirePause();
   }
 }

@@ -14,8 +14,10 @@ import java.util.Optional;
 /// Situations in which a node is killed right after a promise (Figure 2, State).
 final class RestartStage extends Schedule {
   private static final int ELECTION_ATTEMPTS = 2;
+  private static final int LATER_VOTE_ATTEMPTS = 3;
 
   private int electionsMissed;
+  private int laterVotesMissed;
 
   RestartStage(TestedCluster cluster) {
     super(cluster);
@@ -25,6 +27,8 @@ final class RestartStage extends Schedule {
   List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
     return List.of(
         new Situation("a restart after a vote", 3, knowsVotes, this::afterVote),
+        new Situation(
+            "a restart after a vote in a known term", 3, knowsVotes, this::afterLaterVote),
         new Situation("a restart after a won election", 3, knowsVotes, this::afterElection),
         new Situation("a restart after a confirmed entry", 2, knowsLogs, this::afterEntry),
         new Situation("a restart after a conflict", 3, knowsLogs, this::afterConflict),
@@ -41,6 +45,30 @@ final class RestartStage extends Schedule {
     List<String> rivals = elections.candidates(2);
     var vote = elections.collectVote(rivals.getLast(), allBut(rivals.getFirst()));
     List<String> voter = List.of(vote.orElseThrow(() -> new Missed("no node voted")).from());
+    network.allowOnly(NONE);
+    restart(voter);
+    elections.collectVote(rivals.getFirst(), voter);
+  }
+
+  /// The old leader learns of a new term from the refusal of its heartbeat, and only then votes in
+  /// it. It is restarted, and a rival of the same term asks it.
+  ///
+  /// Exposes a vote that is saved only together with a new term.
+  private void afterLaterVote() {
+    List<String> rivals = elections.candidates(2);
+    MessageMatcher heartbeats = MessageMatcher.APPEND.from(leader()).to(rivals.getFirst());
+    MessageMatcher refusal = ALL.from(rivals.getFirst()).answering(heartbeats).inTerm(term() + 1);
+    network.allowOnly(refusal);
+    network.last(heartbeats).ifPresent(network::deliver);
+    network.await(cluster.heartbeatMicros(), () -> !sent(refusal).isEmpty());
+    // A deposed leader may campaign very soon, so each further attempt leaves it less time.
+    network.pass(cluster.heartbeatMicros() / 4 >> 2 * laterVotesMissed);
+    List<String> voter = List.of(leader());
+    if (elections.collectVote(rivals.getLast(), voter).isEmpty()) {
+      // A leader that campaigns at once never gives such a vote.
+      require(++laterVotesMissed >= LATER_VOTE_ATTEMPTS, "the old leader did not vote");
+      return;
+    }
     network.allowOnly(NONE);
     restart(voter);
     elections.collectVote(rivals.getFirst(), voter);

@@ -28,14 +28,24 @@ abstract class Schedule {
   /// @param nodesMin a smaller cluster cannot get into this situation
   /// @param isPossible whether the messages that its steps need are recognized
   /// @param needs a program without these features is not tested in this situation
+  /// @param onlyWarns whether it tests a limit of the course, and no rule
   record Situation(
-      String title, int nodesMin, boolean isPossible, Runnable steps, List<Feature> needs) {
+      String title,
+      int nodesMin,
+      boolean isPossible,
+      Runnable steps,
+      List<Feature> needs,
+      boolean onlyWarns) {
     Situation(String title, int nodesMin, boolean isPossible, Runnable steps) {
-      this(title, nodesMin, isPossible, steps, List.of());
+      this(title, nodesMin, isPossible, steps, List.of(), false);
     }
 
     Situation needing(Feature feature) {
-      return new Situation(title, nodesMin, isPossible, steps, List.of(feature));
+      return new Situation(title, nodesMin, isPossible, steps, List.of(feature), false);
+    }
+
+    Situation forCourseLimit() {
+      return new Situation(title, nodesMin, isPossible, steps, List.of(Feature.LAB), true);
     }
 
     /// Whether it concerns this kind of program.
@@ -229,6 +239,11 @@ abstract class Schedule {
     long micros = Math.min(3 * cluster.reactionMicros(), 2 * TestedCluster.SECOND);
     network.lab().pauseNextApply(node, micros);
     return micros;
+  }
+
+  /// Call this once the node of [#pauseNextApply] has applied something.
+  final void requirePause() {
+    require(network.lab().hasPaused(), "raftctl could not pause a send on applyCh");
   }
 
   /// The snapshots that nodes have used in this way since a time, the last one first.

@@ -199,9 +199,10 @@ final class SnapshotStage extends Schedule {
       clients.propose(1);
       await(List.of(follower()), pause + cluster.reactionMicros(), () -> false);
       cluster.settle();
+      requirePause();
       if (cluster.leader().equals(follower())) {
-        return;
-      } // Its pause has caused an election.
+        return; // Its pause has caused an election.
+      }
     }
   }
 

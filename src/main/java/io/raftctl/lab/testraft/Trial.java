@@ -108,7 +108,13 @@ public final class Trial {
   /// Whether the run has ended because its messages cannot be judged.
   private boolean isDoubtful;
 
+  /// Whether a situation for a rule was missed in this run.
   private boolean hasMissed;
+
+  private boolean isStageUndecided;
+
+  /// The time of the situations that can only warn. Neither it nor their misses affect the verdict.
+  private long warningMicros;
 
   public Trial(Network network, long seed) {
     this.network = network;
@@ -194,6 +200,7 @@ public final class Trial {
     List<String> reached = new ArrayList<>();
     Map<String, String> missed = new LinkedHashMap<>();
     List<String> omitted = new ArrayList<>();
+    isStageUndecided = false;
     try {
       Schedule schedule = prepare(stage, listener);
       if (!schedule.isImplemented()) {
@@ -224,7 +231,7 @@ public final class Trial {
           new Found(finding, stage, titles(stage).contains(situation) ? situation : null, false));
     }
     Result result =
-        finding != null ? Result.FAIL : missed.isEmpty() ? Result.PASS : Result.UNDECIDED;
+        finding != null ? Result.FAIL : isStageUndecided ? Result.UNDECIDED : Result.PASS;
     return new Outcome(stage, result, network.now() - begin, reached, missed, omitted);
   }
 
@@ -232,17 +239,21 @@ public final class Trial {
       Schedule schedule, Schedule.Situation next, List<String> reached, Map<String, String> missed)
       throws InterruptedException {
     long endMicros = Math.max(MICROS_AFTER_MISS, TIMEOUTS_AFTER_MISS * cluster.timeoutMicros());
-    if (hasMissed && network.now() > endMicros) {
+    if (hasMissed && network.now() - warningMicros > endMicros) {
       endUndecided("the missed situations have used up the run's time", missed);
       return;
     }
+    long begin = network.now();
+    boolean isBrief = hasMissed || next.onlyWarns();
     String reason =
-        schedule.build(next, seed, hasMissed ? ATTEMPTS_AFTER_MISS : Schedule.ATTEMPTS_MAX);
+        schedule.build(next, seed, isBrief ? ATTEMPTS_AFTER_MISS : Schedule.ATTEMPTS_MAX);
+    warningMicros += next.onlyWarns() ? network.now() - begin : 0;
     if (reason.isEmpty()) {
       reached.add(situation);
     } else {
-      hasMissed = true;
       missed.put(situation, reason);
+      hasMissed |= !next.onlyWarns();
+      isStageUndecided |= !next.onlyWarns();
     }
   }
 
@@ -313,6 +324,7 @@ public final class Trial {
 
   private void endUndecided(String reason, Map<String, String> missed) {
     isDoubtful = true;
+    isStageUndecided = true;
     missed.put(situation, reason);
   }
 

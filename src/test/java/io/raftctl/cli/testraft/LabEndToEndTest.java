@@ -311,6 +311,18 @@ class LabEndToEndTest {
   }
 
   @Test
+  void sendInASelectOnARenamedChannelIsPausedToo() throws Exception {
+    writeLab("../", "Save", "var done chan<- bool; out := rf.applyCh; go func(index int) {");
+    editLab(
+        "rf.applyCh <- ApplyMsg{CommandValid",
+        "select { case done <- true: case out <- ApplyMsg{CommandValid");
+    editLab("CommandIndex: len(rf.log)}", "CommandIndex: index}: } }(len(rf.log))");
+    editLab("lock      sync.Mutex", "lock sync.Mutex\n done <-chan bool");
+    assertThat(Json.object(run("-n 1 --situation a-pause-before-applych -o json").out()))
+        .containsEntry("rule", "apply-order");
+  }
+
+  @Test
   void rpcsAreJudged() throws Exception {
     writeLab("../", "Save", "");
 

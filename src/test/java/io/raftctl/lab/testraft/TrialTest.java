@@ -126,6 +126,38 @@ class TrialTest {
     assertThat(trial.outcomes().getFirst().reached()).containsExactly("the repair of many entries");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "REPLICATION, a pause before applyCh",
+    "SNAPSHOTS, a snapshot beside commands on applyCh"
+  })
+  void situationWithoutItsPauseIsNotReached(Stage stage, String title) throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Kind.LAB), 300, 1);
+    programs.ignorePauses();
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+    trial.select(title::equals);
+
+    trial.run(List.of(stage), new Trial.Listener() {});
+
+    assertThat(trial.verdict()).isEqualTo(Result.UNDECIDED);
+    assertThat(trial.outcomes().getFirst().missed().get(title)).contains("could not pause");
+  }
+
+  @Test
+  void slowRepliesCostNeitherAWarningNorThePass() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Kind.LAB), 300, 1);
+    programs.delayInput(40_000);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+    trial.select("the number of messages and bytes"::equals);
+
+    trial.run(List.of(Stage.REPLICATION), new Trial.Listener() {});
+
+    assertThat(trial.found()).isEmpty();
+    assertThat(trial.outcomes().getFirst().missed().values())
+        .containsExactly("the nodes answer slowly on this machine");
+    assertThat(trial.verdict()).isEqualTo(Result.PASS);
+  }
+
   @Test
   void labWithTimeoutsOfUpToTwoSecondsPassesWithinThreeMinutes() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.LAB, Trait.QUICK_REJECTION), 5, 1_000, 1);

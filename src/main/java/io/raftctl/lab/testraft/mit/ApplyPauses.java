@@ -5,45 +5,35 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lets the adapter pause a goroutine right before it sends on `applyCh`. The lines keep their
-/// numbers.
+/// Lets the adapter pause a goroutine right before it sends on `applyCh`. Each send on any channel
+/// gets a call, and the adapter decides by the channel's type. The lines keep their numbers.
 final class ApplyPauses {
-  private static final Pattern CHANNEL =
-      Pattern.compile("(\\w+)\\s+\\*?chan\\s*(?:<-)?\\s*\\*?(?:\\w+\\.)?ApplyMsg\\b");
+  /// The start of a send. Its channel is evaluated twice, so it may contain no call.
+  private static final String SEND =
+      "(?!\\*?(?:chan|return|case|if|for|switch|range)\\b)"
+          + "(?<channel>\\*?[A-Za-z_]\\w*+(?:\\.\\w++|\\[[\\w.]*+])*+)[ \\t]*<-(?!\\s*chan\\b)";
+
+  private static final Pattern STATEMENT = Pattern.compile("(?m)(?<=^|[{;])[ \\t]*+" + SEND);
+  private static final Pattern CASE = Pattern.compile("\\bcase[ \\t]++" + SEND);
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package\\s+(\\w+)");
 
   private ApplyPauses() {}
 
   /// @param copy the folder with the copy of the student's package
   static void insert(Path copy) throws IOException {
-    Map<Path, String> sources = new TreeMap<>();
-    try (Stream<Path> files = Files.list(copy)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        sources.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
-      }
-    }
-    String channels =
-        matches(CHANNEL, String.join("\n", sources.values()))
-            .distinct()
-            .collect(Collectors.joining("|", "applyCh|", ""));
-    Pattern send =
-        Pattern.compile(
-            "(?m)(^|[{;])([ \\t]*\\*?(?:\\w+\\.)*(?=\\w)(?:" + channels + ")[ \\t]*<-)");
     String name = "raft";
-    for (Map.Entry<Path, String> source : sources.entrySet()) {
-      String code = source.getValue();
-      Files.writeString(
-          source.getKey(),
-          send.matcher(code).replaceAll("$1 raftctlPause();$2"),
-          StandardCharsets.ISO_8859_1);
-      if (code.contains("func Make(")) {
-        name = matches(PACKAGE, code).findFirst().orElse(name);
+    try (Stream<Path> files = Files.list(copy)) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        String code = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Files.writeString(file, withPauses(code), StandardCharsets.ISO_8859_1);
+        Matcher declared = PACKAGE.matcher(code);
+        if (code.contains("func Make(") && declared.find()) {
+          name = declared.group(1);
+        }
       }
     }
     Files.writeString(
@@ -51,7 +41,8 @@ final class ApplyPauses {
         Resources.text(ApplyPauses.class, "pause.go.txt").replace("PACKAGE", name));
   }
 
-  private static Stream<String> matches(Pattern pattern, String code) {
-    return pattern.matcher(code).results().map(match -> match.group(1));
+  private static String withPauses(String code) {
+    String statements = STATEMENT.matcher(code).replaceAll("RaftctlBeforeSend(${channel});$0");
+    return CASE.matcher(statements).replaceAll("case <-raftctlInSelect(${channel}): panic(0); $0");
   }
 }

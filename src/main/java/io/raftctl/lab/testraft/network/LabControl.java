@@ -19,6 +19,7 @@ public final class LabControl {
   private final BiConsumer<String, JsonObject> send;
   private final Map<String, State> states = new TreeMap<>();
   private boolean wrapsSnapshots;
+  private boolean hasPaused;
 
   LabControl(BiConsumer<String, JsonObject> send) {
     this.send = send;
@@ -36,7 +37,13 @@ public final class LabControl {
 
   /// Delays the node's next send on `applyCh`. Its other goroutines go on.
   public void pauseNextApply(String node, long micros) {
+    hasPaused = false;
     send.accept(node, JsonData.of("type", "pause_apply").and("millis", micros / 1_000));
+  }
+
+  /// Whether the last [#pauseNextApply] has taken effect.
+  public boolean hasPaused() {
+    return hasPaused;
   }
 
   /// Lets the node's new calls to a peer wait so much longer for their replies.
@@ -57,6 +64,7 @@ public final class LabControl {
     switch (report.getString("type", "")) {
       case "state" ->
           states.put(node, new State(report.getLong("term"), report.getBoolean("is_leader")));
+      case "apply_paused" -> hasPaused = true;
       case "snapshot_loaded" -> wrapsSnapshots |= report.getBoolean("is_wrapped");
       case "contract_broken" ->
           throw new Finding(

@@ -37,6 +37,7 @@ public enum Bug {
   LEADER_DROPS_UNCOMMITTED("leader-completeness"),
 
   FORGETS_VOTE("stored-vote"),
+  SAVES_VOTE_ONLY_WITH_NEW_TERM("stored-vote"),
   FORGETS_OWN_VOTE("stored-vote"),
   FORGETS_TERM("stored-vote"),
   FORGETS_LOG("stored-log"),

@@ -28,6 +28,9 @@ final class SampleRaft {
   private int term;
   private String votedFor = "";
 
+  /// The term of a vote that a bug has not saved.
+  private int unsavedVoteTerm;
+
   /// The entries after the snapshot.
   private final List<JsonObject> log = new ArrayList<>();
 
@@ -85,8 +88,10 @@ final class SampleRaft {
   }
 
   JsonObject stored() {
+    boolean losesVote =
+        (has(Bug.FORGETS_OWN_VOTE) && votedFor.equals(id)) || unsavedVoteTerm == term;
     return JsonData.of("term", term)
-        .and("votedFor", has(Bug.FORGETS_OWN_VOTE) && votedFor.equals(id) ? "" : votedFor)
+        .and("votedFor", losesVote ? "" : votedFor)
         .and("log", new JsonArray(logBeforeConflict == null ? log : logBeforeConflict))
         .and("snapshot", snapshot);
   }
@@ -176,6 +181,12 @@ final class SampleRaft {
             && !has(Trait.PRE_VOTE)
             && !has(Trait.STICKY_LEADER))) {
       return;
+    }
+    if (has(Bug.SAVES_VOTE_ONLY_WITH_NEW_TERM)
+        && type.equals("request_vote")
+        && theirs == term
+        && votedFor.isEmpty()) {
+      unsavedVoteTerm = term;
     }
     boolean isFutureTerm =
         type.equals("pre_vote") || (type.equals("pre_vote_res") && body.getBoolean("vote_granted"));

@@ -41,7 +41,9 @@ public final class SimulatedPrograms implements Programs {
   private long stallMicros;
   private long backlogMicros;
   private long startedMicros;
+  private long inputDelayMicros;
   private boolean isBusy;
+  private boolean canPause = true;
   private long now;
   private long count;
 
@@ -76,6 +78,16 @@ public final class SimulatedPrograms implements Programs {
   /// Makes each wait that runs out end this much too late, as on an overloaded machine.
   public void stall(long micros) {
     stallMicros = micros;
+  }
+
+  /// Makes the nodes handle each line this much later, as if they got little CPU time.
+  public void delayInput(long micros) {
+    inputDelayMicros = micros;
+  }
+
+  /// Imitates a lab whose sends on `applyCh` raftctl has not found.
+  public void ignorePauses() {
+    canPause = false;
   }
 
   /// No output arrives before this time.
@@ -150,6 +162,12 @@ public final class SimulatedPrograms implements Programs {
     if (running.containsKey(node) && !isDropped) {
       add(node, line, true);
     }
+    if (canPause && line.contains("pause_apply")) { // No bug of the sample depends on the pause.
+      add(
+          node,
+          "{\"src\":\"%s\",\"dest\":\"c0\",\"body\":{\"type\":\"apply_paused\"}}".formatted(node),
+          false);
+    }
   }
 
   private void add(String node, String text, boolean isInput) {
@@ -158,6 +176,7 @@ public final class SimulatedPrograms implements Programs {
         choices.contains(Trait.THREADS) && !text.contains("\"dest\":\"c0\"")
             ? random.nextLong(random.nextInt(50) == 0 ? 30_000 : 2_000)
             : 0;
+    delay += isInput ? inputDelayMicros : 0;
     long earliest = isInput || text.contains("init_ok") ? 0 : silentUntil.getOrDefault(node, 0L);
     lines.add(new Line(Math.max(earliest, now + 200 + delay), ++count, node, text, isInput));
   }
