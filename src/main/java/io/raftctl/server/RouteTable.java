@@ -119,9 +119,6 @@ final class RouteTable {
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
       JsonGateway gateway = services.gateway(access);
-      String version =
-          "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%2$s\",\"storage\":\"%2$s\"}"
-              .formatted(settings.version(), EtcdSettings.CLUSTER_VERSION);
       table.addAll(
           List.of(
               blocking("GET /kv/*", READ, keys::get).takes("prefix", "watch", "from").with(STORE),
@@ -129,7 +126,7 @@ final class RouteTable {
               blocking("DELETE /kv/*", WRITE, keys::delete).takes("prefix").with(STORE),
               blocking("GET /v1/usage", READ, new UsageRoute(store)::answer)
                   .takes("prefix", "depth", "limit", "separator"),
-              quick("GET /version", READ, () -> RouteResponse.json(200, version))
+              quick("GET /version", READ, () -> etcdVersion(store))
                   .takesAny()
                   .with(WITHOUT_USER, CROSS_ORIGIN)));
       if (servesMembers || settings.api().hasGateway()) {
@@ -142,6 +139,15 @@ final class RouteTable {
     }
     table.add(unknown());
     return router(table, access);
+  }
+
+  private RouteResponse etcdVersion(StoreService store) {
+    String server = settings.version(store.localUsers());
+    String cluster = server.substring(0, server.lastIndexOf('.')) + ".0";
+    return RouteResponse.json(
+        200,
+        "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\",\"storage\":\"%s\"}"
+            .formatted(server, cluster, EtcdSettings.STORAGE_VERSION));
   }
 
   private List<Route> own() {

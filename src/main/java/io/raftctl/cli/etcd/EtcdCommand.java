@@ -37,7 +37,7 @@ public final class EtcdCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Run one node of a cluster, with the flags of etcd 3.6.
+    Run one node of a cluster, with the flags of etcd 3.7.
 
     Environment variables set the same flags: ETCD_DATA_DIR for --data-dir, and so on.
     docs/operate/as-etcd.md lists all flags, also those for TLS. SIGTERM and Ctrl-C stop the \
@@ -63,7 +63,7 @@ public final class EtcdCommand extends Subcommand {
     List<String> notes = new ArrayList<>();
     FlagValues given = flags.values(console.env(), console.directory(), notes::add);
     if (given.isOn("version")) {
-      report.line("etcd Version: " + EtcdSettings.version(given.isOn("strict-auth")));
+      report.line("etcd Version: " + EtcdSettings.VERSION);
       report.line("raftctl Version: " + Build.version());
       return ExitCode.DONE;
     }

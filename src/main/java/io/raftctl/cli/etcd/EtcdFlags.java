@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The flags of etcd 3.4, 3.5 and 3.6. The table `etcd-flags.txt` says which have an effect, which
-/// are ignored with a line in the log, and which are refused.
+/// The flags of etcd 3.4 to 3.7. The table `etcd-flags.txt` says which have an effect, which are
+/// ignored with a line in the log, and which are refused.
 final class EtcdFlags {
   enum Treatment {
     HONOURED,

@@ -1,4 +1,4 @@
-/// `raftctl etcd`: starts a node with the flags of etcd 3.6, so that scripts for etcd work.
+/// `raftctl etcd`: starts a node with the flags of etcd 3.7, so that scripts for etcd work.
 ///
 /// ```
 /// EtcdCommand -> EtcdFlags -> FlagValues          which flags there are, and what was given

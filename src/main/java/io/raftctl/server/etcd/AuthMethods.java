@@ -83,7 +83,10 @@ public final class AuthMethods {
             AuthGrpc.getRoleDeleteMethod(), it -> new UserChange(Kind.ROLE_DELETE, it.getRole())),
         change(AuthGrpc.getRoleGrantPermissionMethod(), AuthMethods::grant),
         change(AuthGrpc.getRoleRevokePermissionMethod(), AuthMethods::revoke),
-        read(AuthGrpc.getAuthStatusMethod(), (caller, _) -> status(users.forStatus(caller))),
+        RpcMethod.blocking(
+            AuthGrpc.getAuthStatusMethod(),
+            null,
+            (caller, _) -> withHeader(status(users.forStatus(caller)))),
         read(
             AuthGrpc.getUserListMethod(),
             (caller, _) ->

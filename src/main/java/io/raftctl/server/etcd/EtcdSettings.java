@@ -7,6 +7,7 @@ import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreUpkeep;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +46,11 @@ public record EtcdSettings(
     boolean certificatesNameUsers,
     int learnersMax,
     ClientApiOptions api) {
-  /// The version of etcd for the whole cluster and for its files.
-  public static final String CLUSTER_VERSION = "3.6.0";
+  /// The version of etcd that the node follows.
+  public static final String VERSION = "3.7.1";
+
+  /// The version of etcd whose format the snapshots have.
+  public static final String STORAGE_VERSION = "3.6.0";
 
   /// The settings of a node with one address for clients and nodes.
   public static final EtcdSettings DEFAULT = ofNode(0, false);
@@ -79,14 +83,10 @@ public record EtcdSettings(
         ClientApiOptions.ofNode(hasStrictAuth));
   }
 
-  /// The version of etcd that the node reports, and whose rules of access it has. Clients choose
-  /// their features by it, and scanners their advisories.
-  public static String version(boolean hasStrictAuth) {
-    return hasStrictAuth ? "3.6.14" : "3.6.5";
-  }
-
-  public String version() {
-    return version(api.hasStrictAuth());
+  /// The newest version of etcd whose rules of access the node has. Clients choose their features
+  /// by it, and scanners their advisories. The strict rules make no difference while Auth is off.
+  public String version(UserTable users) {
+    return api.hasStrictAuth() || !users.isEnabled() ? VERSION : "3.6.5";
   }
 
   public AssembledServices.Settings ofServices() {

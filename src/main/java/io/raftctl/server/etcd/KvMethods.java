@@ -16,6 +16,7 @@ import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.v1.FindEventsReply;
 import io.raftctl.proto.v1.FindEventsRequest;
@@ -25,12 +26,14 @@ import io.raftctl.proto.v1.PutOutcome;
 import io.raftctl.proto.v1.RelayGrpc;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.EventSearch;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.history.BlockCopy;
+import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -45,6 +48,12 @@ import org.jspecify.annotations.Nullable;
 public final class KvMethods {
   /// etcd's server takes messages that are larger than the largest write by this much.
   private static final int MESSAGE_BYTES_MORE = 512 << 10;
+
+  /// Well below the 4 MiB that gRPC's clients accept by default.
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /// The most bytes that the revisions, the version and the lease add to a key in a reply.
+  private static final int KEY_OVERHEAD_BYTES = 64;
 
   private final StoreService store;
   private final EtcdIds ids;
@@ -61,6 +70,8 @@ public final class KvMethods {
   public List<RpcMethod<?, ?>> all() {
     return List.of(
         RpcMethod.unary(RpcMethod.withViews(KVGrpc.getRangeMethod()), READ, this::range),
+        RpcMethod.streaming(
+            RpcMethod.withViews(KVGrpc.getRangeStreamMethod()), READ, this::rangeStream),
         RpcMethod.unary(KVGrpc.getPutMethod(), WRITE, this::put),
         RpcMethod.unary(RpcMethod.withViews(KVGrpc.getDeleteRangeMethod()), WRITE, this::delete),
         RpcMethod.unary(RpcMethod.withViews(KVGrpc.getTxnMethod()), READ, this::txn),
@@ -88,11 +99,44 @@ public final class KvMethods {
   }
 
   private CompletableFuture<Object> range(Caller caller, RangeRequest message) {
-    Request range = StoreRequests.range(message);
-    return (message.getSerializable()
-            ? store.readStale(caller, range, Result.Range.class)
-            : store.execute(caller, range, Result.Range.class))
+    return read(caller, message)
         .thenApply(result -> StoreReplies.range(ids.header(result.revision()), result));
+  }
+
+  private CompletableFuture<Result.Range> read(Caller caller, RangeRequest message) {
+    Request range = StoreRequests.range(message);
+    return message.getSerializable()
+        ? store.readStale(caller, range, Result.Range.class)
+        : store.execute(caller, range, Result.Range.class);
+  }
+
+  /// Sends the result of one read in chunks, so a compaction meanwhile does no harm.
+  private Object rangeStream(Caller caller, RangeRequest message, RpcMethod.Sender<Object> client)
+      throws InterruptedException {
+    Result.Range result = Blocking.await(read(caller, message));
+    Runnable requireAllowed =
+        store.readGuard(caller, StoreRequests.keys(message.getKey(), message.getRangeEnd()));
+    List<KeyValue> pairs = result.pairs();
+    int from = 0;
+    for (int to = chunkEnd(pairs, 0); to < pairs.size(); to = chunkEnd(pairs, from)) {
+      client.send(StoreReplies.chunk(RangeResponse.getDefaultInstance(), pairs.subList(from, to)));
+      requireAllowed.run();
+      from = to;
+    }
+    RangeResponse last = StoreReplies.withoutKeys(ids.header(result.revision()), result);
+    return StoreReplies.chunk(last, pairs.subList(from, pairs.size()));
+  }
+
+  /// A chunk has at least one key, if any is left.
+  private static int chunkEnd(List<KeyValue> pairs, int from) {
+    int to = from;
+    for (long bytes = 0; to < pairs.size(); to++) {
+      bytes += pairs.get(to).length() + KEY_OVERHEAD_BYTES;
+      if (bytes > CHUNK_BYTES && to > from) {
+        break;
+      }
+    }
+    return to;
   }
 
   private CompletableFuture<PutResponse> put(Caller caller, PutRequest message) {

@@ -73,10 +73,10 @@ public final class MaintenanceMethods {
         RpcMethod.blocking(MaintenanceGrpc.getHashMethod(), READ, (caller, _) -> hash(caller)),
         RpcMethod.blocking(MaintenanceGrpc.getHashKVMethod(), READ, this::hashKeys),
         RpcMethod.unary(MaintenanceGrpc.getMoveLeaderMethod(), OPERATE, this::moveLeader),
-        new RpcMethod<>(
+        RpcMethod.streaming(
             MaintenanceGrpc.getSnapshotMethod(),
             OPERATE,
-            (caller, client) -> SnapshotCall.open(store, caller, client)));
+            (caller, _, client) -> new SnapshotCall(caller, client).send(store)));
   }
 
   private StatusResponse status() {
@@ -86,8 +86,8 @@ public final class MaintenanceMethods {
     StatusResponse.Builder reply =
         StatusResponse.newBuilder()
             .setHeader(ids.header(keys.revision()))
-            .setVersion(settings.version())
-            .setStorageVersion(EtcdSettings.CLUSTER_VERSION)
+            .setVersion(settings.version(store.localUsers()))
+            .setStorageVersion(EtcdSettings.STORAGE_VERSION)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setDbSizeQuota(
                 store.shownBytesMax(settings.quotaBytes(), Runtime.getRuntime().maxMemory()))

@@ -1,14 +1,11 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
-import io.raftctl.proto.etcd.SnapshotRequest;
 import io.raftctl.proto.etcd.SnapshotResponse;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
-import io.raftctl.service.ReplyStream;
-import io.raftctl.service.RequestStream;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.keyspace.KeySpace;
@@ -19,7 +16,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.concurrent.Semaphore;
 
 /// One call of `Snapshot`: sends the keys of one moment as a snapshot of etcd, as fast as the
 /// client reads. Writes go on meanwhile.
@@ -30,30 +26,20 @@ final class SnapshotCall extends OutputStream {
   private static final int KEY_BYTES = 4;
 
   private final Caller caller;
-  private final ReplyStream<SnapshotResponse> client;
-  private final Semaphore ready = new Semaphore(0);
+  private final RpcMethod.Sender<SnapshotResponse> client;
   private final byte[] piece = new byte[PIECE_BYTES];
   private int length;
   private long left;
 
-  private SnapshotCall(Caller caller, ReplyStream<SnapshotResponse> client) {
+  SnapshotCall(Caller caller, RpcMethod.Sender<SnapshotResponse> client) {
     this.caller = caller;
     this.client = client;
   }
 
-  static RequestStream<SnapshotRequest> open(
-      StoreService store, Caller caller, ReplyStream<SnapshotResponse> client) {
-    SnapshotCall call = new SnapshotCall(caller, client);
-    return RpcMethod.single(
-        client,
-        _ ->
-            Blocking.start(
-                () -> call.send(Blocking.await(store.keysForBackup(caller)), store.localUsers())),
-        call.ready::release);
-  }
-
   /// @return the last reply, which has the hash
-  private SnapshotResponse send(KeySpace keys, UserTable users) throws InterruptedException {
+  SnapshotResponse send(StoreService store) throws InterruptedException {
+    KeySpace keys = Blocking.await(store.keysForBackup(caller));
+    UserTable users = store.localUsers();
     long listBytes = ReadMemory.of(keys, Request.Range.of(KeyRange.ALL).at(keys.unbrokenSince()));
     Blocking.await(caller.memory().awaitRead(listBytes + (long) KEY_BYTES * keys.size()));
     try {
@@ -69,7 +55,7 @@ final class SnapshotCall extends OutputStream {
     return SnapshotResponse.newBuilder()
         .setRemainingBytes(left)
         .setBlob(bytes)
-        .setVersion(EtcdSettings.CLUSTER_VERSION)
+        .setVersion(EtcdSettings.STORAGE_VERSION)
         .build();
   }
 
@@ -93,15 +79,12 @@ final class SnapshotCall extends OutputStream {
   }
 
   private void sendPiece() throws InterruptedIOException {
+    var _ = caller.current();
     try {
-      while (!client.isReady()) {
-        ready.acquire();
-      }
+      client.send(reply(ByteString.copyFrom(piece, 0, length)));
     } catch (InterruptedException e) {
       throw new InterruptedIOException("the client is gone");
     }
-    var _ = caller.current();
-    client.send(reply(ByteString.copyFrom(piece, 0, length)));
     length = 0;
   }
 }

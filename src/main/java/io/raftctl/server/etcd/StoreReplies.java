@@ -8,6 +8,7 @@ import io.raftctl.proto.etcd.Event.EventType;
 import io.raftctl.proto.etcd.KeyValue;
 import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.RangeResponse;
+import io.raftctl.proto.etcd.RangeStreamResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnResponse;
@@ -29,20 +30,36 @@ final class StoreReplies {
   private StoreReplies() {}
 
   static Object range(ResponseHeader header, Result.Range result) {
-    RangeResponse.Builder reply =
-        RangeResponse.newBuilder()
-            .setHeader(header)
-            .setCount(result.count())
-            .setMore(result.more());
-    if (isLong(result.pairs())) {
+    return range(withoutKeys(header, result), result.pairs());
+  }
+
+  static RangeResponse withoutKeys(ResponseHeader header, Result.Range result) {
+    return RangeResponse.newBuilder()
+        .setHeader(header)
+        .setCount(result.count())
+        .setMore(result.more())
+        .build();
+  }
+
+  private static Object range(RangeResponse rest, List<io.raftctl.store.request.KeyValue> pairs) {
+    if (isLong(pairs)) {
       return MessageView.of(
-          reply.build(),
-          RangeResponse.KVS_FIELD_NUMBER,
-          result.pairs(),
-          StoreReplies::keyValueOrView);
+          rest, RangeResponse.KVS_FIELD_NUMBER, pairs, StoreReplies::keyValueOrView);
     }
-    result.pairs().forEach(pair -> reply.addKvs(keyValue(pair)));
+    RangeResponse.Builder reply = rest.toBuilder();
+    pairs.forEach(pair -> reply.addKvs(keyValue(pair)));
     return reply.build();
+  }
+
+  /// One reply of `RangeStream`.
+  static Object chunk(RangeResponse rest, List<io.raftctl.store.request.KeyValue> pairs) {
+    Object range = range(rest, pairs);
+    return range instanceof RangeResponse whole
+        ? RangeStreamResponse.newBuilder().setRangeResponse(whole).build()
+        : new MessageView(
+            RangeStreamResponse.getDefaultInstance(),
+            RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER,
+            List.of(range));
   }
 
   static PutResponse put(ResponseHeader header, Result.Put result) {

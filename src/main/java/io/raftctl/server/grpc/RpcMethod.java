@@ -15,6 +15,7 @@ import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.store.request.StoreException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,19 @@ public record RpcMethod<Q, A>(
     A answer(Caller caller, Q request) throws InterruptedException, StoreException;
   }
 
+  /// Steps that send several replies to one request. They are interrupted if the client is gone.
+  @FunctionalInterface
+  public interface StreamSteps<Q, A> {
+    /// @return the last reply
+    A answer(Caller caller, Q request, Sender<A> earlier) throws InterruptedException;
+  }
+
+  @FunctionalInterface
+  public interface Sender<A> {
+    /// Waits until the client has read enough of the earlier replies, and sends this one.
+    void send(A reply) throws InterruptedException;
+  }
+
   /// A method with one request and one reply, whose code never waits.
   public static <Q, A> RpcMethod<Q, A> unary(
       MethodDescriptor<Q, A> descriptor,
@@ -53,6 +67,28 @@ public record RpcMethod<Q, A>(
       MethodDescriptor<Q, A> descriptor, @Nullable ClientRole role, Steps<Q, A> steps) {
     return unary(
         descriptor, role, (caller, request) -> Blocking.start(() -> steps.answer(caller, request)));
+  }
+
+  /// A method with one request and many replies, whose code runs on a thread of its own.
+  public static <Q, A> RpcMethod<Q, A> streaming(
+      MethodDescriptor<Q, A> descriptor, ClientRole role, StreamSteps<Q, A> steps) {
+    return new RpcMethod<>(
+        descriptor,
+        role,
+        (caller, client) -> {
+          Semaphore ready = new Semaphore(0);
+          Sender<A> sender =
+              reply -> {
+                while (!client.isReady()) {
+                  ready.acquire();
+                }
+                client.send(reply);
+              };
+          return single(
+              client,
+              request -> Blocking.start(() -> steps.answer(caller, request, sender)),
+              ready::release);
+        });
   }
 
   /// The requests of a call that has exactly one.

@@ -140,9 +140,9 @@ public final class UserService {
     return logins.issue(users, name, hash);
   }
 
-  /// The users for the status of Auth. While Auth is on, only root gets it.
+  /// The users for the status of Auth. As in etcd 3.7, it needs no login.
   public UserTable forStatus(Caller caller) throws InterruptedException {
-    return read(caller, (_, users) -> !users.isEnabled());
+    return Blocking.await(current(caller));
   }
 
   /// The users for a list of all users or roles, which only root gets.

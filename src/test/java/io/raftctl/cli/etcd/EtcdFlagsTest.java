@@ -164,7 +164,7 @@ class EtcdFlagsTest {
 
   @Test
   void versionIsThatOfEtcd() {
-    assertThat(run(Map.of(), "etcd", "-version").out()).startsWith("etcd Version: 3.6.5\n");
+    assertThat(run(Map.of(), "etcd", "-version").out()).startsWith("etcd Version: 3.7.1\n");
   }
 
   @Test

@@ -201,7 +201,7 @@ class IncidentEndToEndTest {
                 "peerURLs",
                 "\"600\"",
                 "revision",
-                "3.6.14"),
+                "3.7.1"),
             (line, part) -> assertThat(line).contains(part));
   }
 }

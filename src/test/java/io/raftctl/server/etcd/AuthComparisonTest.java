@@ -115,6 +115,10 @@ class AuthComparisonTest {
         continue;
       }
       String answer = answer(ours, user, request);
+      if (isLimited && request instanceof AuthStatusRequest) {
+        assertThat(answer).as("since etcd 3.7, %s", where).startsWith("header");
+        continue;
+      }
       if (isLimited && answer.equals(DENIED) && isPartlyChecked(request)) {
         continue;
       }

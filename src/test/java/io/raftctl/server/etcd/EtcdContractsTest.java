@@ -71,6 +71,8 @@ class EtcdContractsTest {
     // The program may be of release 3.4.
     for (Map<String, Set<String>> all : List.of(ours, theirs)) {
       all.remove("etcdserverpb.DowngradeInfo");
+      all.remove("etcdserverpb.RangeStreamResponse");
+      all.get("service KV").removeIf(method -> method.startsWith("RangeStream("));
       LATER_FIELDS.forEach(
           (message, first) ->
               all.get("etcdserverpb." + message)

@@ -108,7 +108,7 @@ class EtcdctlTest {
   void statusShowsOneLeader() throws Exception {
     assertThat(ours("endpoint", "health").exit()).isZero(); // Needs a leader.
     ProcessRun status = ours("endpoint", "status");
-    assertThat(status.out().lines()).hasSize(3).allMatch(line -> line.contains(", 3.6.5, "));
+    assertThat(status.out().lines()).hasSize(3).allMatch(line -> line.contains(", 3.7.1, "));
     assertThat(status.out().lines().filter(line -> line.contains(", true, false, "))).hasSize(1);
   }
 

@@ -286,7 +286,7 @@ class JsonGatewayTest {
     Map<String, String> answers =
         Map.of(
             "/version",
-                "{\"etcdserver\":\"3.6.5\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}",
+                "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.6.0\"}",
             "/health", "{\"health\":\"true\",\"reason\":\"\"}");
     for (Map.Entry<String, String> answer : answers.entrySet()) {
       URI url = URI.create("http://" + node(2) + answer.getKey());
