@@ -164,7 +164,7 @@ function _complete_raftctl() {
   done
   local -a COMP_WORDS=("${joined[@]}" "${COMP_WORDS[@]:COMP_CWORD}")
   local COMP_CWORD=${#joined[@]}
-  if [[ ${COMP_WORDS[1]} =~ ^(test-raft|with-cluster|watch|lock|elect)$ && " ${COMP_WORDS[*]:0:COMP_CWORD} " == *' -- '* ]]; then
+  if [[ ${COMP_WORDS[1]} =~ ^(test-raft|with-cluster|get|watch|lock|elect)$ && " ${COMP_WORDS[*]:0:COMP_CWORD} " == *' -- '* ]]; then
     COMPREPLY=()
     [[ ${COMP_WORDS[COMP_CWORD - 1]} != -- ]] ||
       COMPREPLY=($(compgen -c -- "${COMP_WORDS[COMP_CWORD]}"))
@@ -193,6 +193,7 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} history" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} compact" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lease" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} ttl" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} lock" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} elect" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} status" ];    then _picocli_raftctl; return $?; fi
@@ -248,71 +249,73 @@ function _complete_raftctl() {
   local cmds18=(history)
   local cmds19=(compact)
   local cmds20=(lease)
-  local cmds21=(lock)
-  local cmds22=(elect)
-  local cmds23=(status)
-  local cmds24=(prompt)
-  local cmds25=(wait)
-  local cmds26=(explain)
-  local cmds27=(du)
-  local cmds28=(log)
-  local cmds29=(log-level)
-  local cmds30=(leader)
-  local cmds31=(member)
-  local cmds32=(cert)
-  local cmds33=(token)
-  local cmds34=(kill)
-  local cmds35=(start)
-  local cmds36=(pause)
-  local cmds37=(resume)
-  local cmds38=(partition)
-  local cmds39=(delay)
-  local cmds40=(heal)
-  local cmds41=(block)
-  local cmds42=(unblock)
-  local cmds43=(snapshot)
-  local cmds44=(recover)
-  local cmds45=(bench)
-  local cmds46=(simulate)
-  local cmds47=(torture)
-  local cmds48=(check)
-  local cmds49=(scenario)
-  local cmds50=(help)
-  local cmds51=(version)
-  local cmds52=(completion)
+  local cmds21=(ttl)
+  local cmds22=(lock)
+  local cmds23=(elect)
+  local cmds24=(status)
+  local cmds25=(prompt)
+  local cmds26=(wait)
+  local cmds27=(explain)
+  local cmds28=(du)
+  local cmds29=(log)
+  local cmds30=(log-level)
+  local cmds31=(leader)
+  local cmds32=(member)
+  local cmds33=(cert)
+  local cmds34=(token)
+  local cmds35=(kill)
+  local cmds36=(start)
+  local cmds37=(pause)
+  local cmds38=(resume)
+  local cmds39=(partition)
+  local cmds40=(delay)
+  local cmds41=(heal)
+  local cmds42=(block)
+  local cmds43=(unblock)
+  local cmds44=(snapshot)
+  local cmds45=(recover)
+  local cmds46=(bench)
+  local cmds47=(simulate)
+  local cmds48=(torture)
+  local cmds49=(check)
+  local cmds50=(scenario)
+  local cmds51=(help)
+  local cmds52=(version)
+  local cmds53=(completion)
 
-  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_scenario; return $?; fi
-  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_check; return $?; fi
-  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_torture; return $?; fi
-  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_simulate; return $?; fi
-  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_recover; return $?; fi
-  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_unblock; return $?; fi
-  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_block; return $?; fi
-  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_heal; return $?; fi
-  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_delay; return $?; fi
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_partition; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_resume; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_pause; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_start; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_kill; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_token; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_cert; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_member; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_leader; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_loglevel; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_du; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_explain; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_wait; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_prompt; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_status; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_elect; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_lock; return $?; fi
+  if CompWordsContainsArray "${cmds53[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds52[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds51[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds50[@]}"; then _picocli_raftctl_scenario; return $?; fi
+  if CompWordsContainsArray "${cmds49[@]}"; then _picocli_raftctl_check; return $?; fi
+  if CompWordsContainsArray "${cmds48[@]}"; then _picocli_raftctl_torture; return $?; fi
+  if CompWordsContainsArray "${cmds47[@]}"; then _picocli_raftctl_simulate; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_recover; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_unblock; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_block; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_heal; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_delay; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_partition; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_resume; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_pause; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_start; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_kill; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_token; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_cert; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_member; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_leader; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_loglevel; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_du; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_explain; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_wait; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_prompt; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_status; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_elect; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_lock; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_ttl; return $?; fi
   if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_lease; return $?; fi
   if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_compact; return $?; fi
   if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_history; return $?; fi
@@ -344,7 +347,7 @@ function _picocli_raftctl() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="learn test-raft local-cluster with-cluster node etcd submit get put del cas incr keys outcome export import txn watch history compact lease lock elect status prompt wait explain du log log-level leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
+  local commands="learn test-raft local-cluster with-cluster node etcd submit get put del cas incr keys outcome export import txn watch history compact lease ttl lock elect status prompt wait explain du log log-level leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
   local flag_opts=""
   local arg_opts=""
 
@@ -899,8 +902,9 @@ function _picocli_raftctl_get() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix' '--keys-only' '--raw' '--take'"
-  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--ttl' '--on-lost' '--grace' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
+  local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
   type compopt &>/dev/null && compopt +o default
@@ -921,6 +925,17 @@ function _picocli_raftctl_get() {
       return
       ;;
     '--value')
+      return
+      ;;
+    '--ttl')
+      return
+      ;;
+    '--on-lost')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${ACTION_option_args[@]}" ) )
+      return $?
+      ;;
+    '--grace')
       return
       ;;
     '--consistency')
@@ -1457,7 +1472,7 @@ function _picocli_raftctl_export() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--env'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--allow' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1467,6 +1482,9 @@ function _picocli_raftctl_export() {
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
       return $?
+      ;;
+    '--allow')
+      return
       ;;
     '-e'|'--endpoints')
       return
@@ -1957,6 +1975,81 @@ function _picocli_raftctl_lease() {
     currIndex=$(currentPositionalIndex "lease" "${arg_opts}" "${flag_opts}")
     if (( currIndex >= 0 && currIndex <= 0 )); then
       positionals=$( compReplyArray "${ACTION_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `ttl` subcommand.
+function _picocli_raftctl_ttl() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+  local K_pos_param_args=($(_raftctl_keys)) # 0-0 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "ttl" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      positionals=$( compReplyArray "${K_pos_param_args[@]}" )
     fi
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )

@@ -302,7 +302,9 @@ final class Completions {
               .append(name.startsWith("--") ? " -l " : " -s ")
               .append(name.replace("-", " ").strip().replace(' ', '-'));
         }
-        script.append(isFlag(option) ? "" : Values.of(option) == Values.FILES ? " -r" : " -x");
+        // Fish refuses -x, which forbids files, together with -F.
+        boolean takesFiles = fishChoice(option).startsWith(" -F");
+        script.append(isFlag(option) ? "" : takesFiles ? " -r" : " -x");
         script.append(fishChoice(option));
         script.append(" -d ").append(quoted(description(option))).append('\n');
       }

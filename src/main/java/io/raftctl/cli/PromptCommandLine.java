@@ -45,7 +45,9 @@ final class PromptCommandLine implements CommandLine {
 
   /// Their parameters are keys or values, in which `~/` is ordinary text.
   private static final Set<String> WITH_KEYS =
-      Set.of("submit", "get", "put", "del", "cas", "incr", "keys", "export", "watch", "history");
+      Set.of(
+          "submit", "get", "put", "del", "cas", "incr", "keys", "export", "watch", "history",
+          "ttl");
 
   private final Report report;
 

@@ -38,6 +38,7 @@ import io.raftctl.cli.store.KeysCommand;
 import io.raftctl.cli.store.LeaseCommand;
 import io.raftctl.cli.store.LockCommand;
 import io.raftctl.cli.store.PutCommand;
+import io.raftctl.cli.store.TtlCommand;
 import io.raftctl.cli.store.TxnCommand;
 import io.raftctl.cli.store.WatchCommand;
 import io.raftctl.cli.submit.OutcomeCommand;
@@ -67,7 +68,7 @@ final class Subcommands {
           new Group("Copy many keys", List.of("export", "import")),
           new Group(
               "Use revisions and leases",
-              List.of("txn", "watch", "history", "compact", "lease", "lock", "elect")),
+              List.of("txn", "watch", "history", "compact", "lease", "ttl", "lock", "elect")),
           new Group(
               "Inspect and operate it",
               List.of(
@@ -111,7 +112,7 @@ final class Subcommands {
           case "node" -> new NodeCommand();
           case "etcd" -> new EtcdCommand();
           case "submit" -> new SubmitCommand();
-          case "get" -> new GetCommand();
+          case "get" -> new GetCommand(System::exit);
           case "put" -> new PutCommand();
           case "del" -> new DelCommand();
           case "cas", "incr" -> new WriteCommand(name);
@@ -125,6 +126,7 @@ final class Subcommands {
           case "history" -> new HistoryCommand();
           case "compact" -> new CompactCommand();
           case "lease" -> new LeaseCommand();
+          case "ttl" -> new TtlCommand();
           case "lock" -> new LockCommand(System::exit);
           case "elect" -> new ElectCommand(System::exit);
           case "status" -> new StatusCommand();

@@ -57,9 +57,11 @@ final class TypicalCommands {
     Raftctl raftctl = new Raftctl(console);
     awaitLeader(raftctl, LEADER_TIME_MAX);
     COMMANDS.forEach(raftctl::run);
-    List<String> lock = new ArrayList<>(List.of("lock", "job", "--"));
-    lock.addAll(UserProgram.doingNothing());
-    raftctl.run(lock);
+    for (String start : List.of("lock job --", "get k --prefix --take --")) {
+      List<String> words = new ArrayList<>(List.of(start.split(" ")));
+      words.addAll(UserProgram.doingNothing());
+      raftctl.run(words);
+    }
   }
 
   /// Without a leader, each command would only wait for one, and the cache would lack the classes

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.raftctl.testing.GeneratedFile;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,6 +128,8 @@ class CompletionsTest {
     Order fish =
         Order.of(folder, "fish", "--no-config", "-c", script, file, typed)
             .with("HOME", folder.toString());
-    assertThat(fish.run().out().lines()).containsExactly(offered);
+    ProcessRun run = fish.run();
+    assertThat(run.out().lines()).containsExactly(offered);
+    assertThat(run.err()).isEmpty();
   }
 }

@@ -97,9 +97,10 @@ class RecipesEndToEndTest {
   void recipesSurviveTheLossOfTheLeader() throws Exception {
     program("backup", "echo >>backup.runs; exec sleep 600");
     program("reload", ". ./app.env; echo \"$A$B\" >>reload.runs");
-    for (String name : List.of("work", "request", "continue")) {
-      program(name, "echo \"$1\" >>$0.runs");
+    for (String name : List.of("request", "continue")) {
+      program(name, "echo >>$0.runs");
     }
+    program("work", "echo \"$(cat)\" >>work.runs");
     List<Process> ending = new ArrayList<>();
     start("./reload", "");
     for (int host = 0; host < 2; host++) {
@@ -133,6 +134,7 @@ class RecipesEndToEndTest {
     assertThat(runsOf("reload")).containsExactly("", "12");
     assertThat(runsOf("request")).hasSize(3);
     assertThat(runsOf("continue")).hasSize(3);
+    assertThat(start("./continue", "").waitFor()).as("a fourth host passes too").isZero();
     assertThat(runsOf("backup")).hasSize(1);
     assertThat(backup.isAlive()).isTrue();
   }

@@ -16,6 +16,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -31,6 +32,9 @@ public final class ExportCommand extends Subcommand {
           "0", "0..1", "PREFIX", "Export only keys that start with it (default: all).");
   private final OptionSpec env =
       syntax.flag("--env", "Print shell variables for eval, named after the keys without PREFIX.");
+  private final OptionSpec allowed =
+      syntax.repeated(
+          "--allow", "NAME", "With --env: print these variables, although they control the shell.");
   private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   @Override
@@ -42,7 +46,7 @@ public final class ExportCommand extends Subcommand {
 
     Examples:
       raftctl export app/ > app.jsonl
-      eval "$(raftctl export app/ --env)"
+      variables=$(raftctl export app/ --env) && eval "$variables"
     """;
   }
 
@@ -60,30 +64,48 @@ public final class ExportCommand extends Subcommand {
     if (Options.isSet(env) && report.json()) {
       return report.misused("--env and -o json exclude each other", "give one of them");
     }
+    if (!Options.isSet(env) && allowed.getValue() != null) {
+      return report.misused("--allow needs --env", "add --env, or leave it out");
+    }
     StoreClient store = new StoreClient(client.client(report.console()));
-    ShellVariables variables = new ShellVariables(start);
+    long count =
+        Options.isSet(env)
+            ? printVariables(start, store, report)
+            : read(start, store, report::line, report);
+    if (count == 0) {
+      report.warn(WarningCode.EMPTY, "no key starts with '" + start + "'");
+    }
+    return ExitCode.DONE;
+  }
+
+  /// If the prefix is the name of a tree, it stands for that tree alone.
+  private long printVariables(String start, StoreClient store, Report report) {
+    ShellVariables variables = new ShellVariables(start, Options.all(allowed));
+    long count = variables.endsInName() ? read(start + "/", store, variables::add, report) : 0;
+    if (count == 0) {
+      count = read(start, store, variables::add, report);
+    }
+    variables.print(report);
+    return count;
+  }
+
+  /// @return the number of keys
+  private static long read(
+      String start, StoreClient store, Consumer<JsonObject> each, Report report) {
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(store.lines(start), UTF_8), 1 << 16)) {
       long count = 0;
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (Options.isSet(env)) {
-          variables.add(parse(line));
-        } else {
-          report.line(parse(line));
-        }
+        each.accept(parse(line));
         if (++count % KEYS_PER_FLUSH == 0 && report.console().isClosed()) {
           break;
         }
       }
-      if (count == 0) {
-        report.warn(WarningCode.EMPTY, "no key starts with '" + start + "'");
-      }
+      return count;
     } catch (IOException e) {
       throw ClusterException.unavailable(
           "the export is incomplete: " + e.getMessage(), "run it again");
     }
-    variables.lines().forEach(report::line);
-    return ExitCode.DONE;
   }
 
   private static JsonObject parse(String line) throws IOException {

@@ -2,11 +2,17 @@ package io.raftctl.cli.bulk;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
+import io.raftctl.client.store.logic.LockClaim;
+import io.raftctl.store.request.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Turns keys into assignments that a POSIX shell can `eval`. They are collected first, so that an
 /// error leaves the shell with none of them.
@@ -15,25 +21,51 @@ final class ShellVariables {
   private static final Pattern UNSAFE =
       Pattern.compile(
           "PATH|CDPATH|FPATH|HOME|IFS|ENV|SHELL|SHELLOPTS|ZDOTDIR"
-              + "|PS[0-4]|R?PROMPT.*|RPS[12]|MAILPATH|MAILCHECK"
+              + "|PS[0-4]|[RS]?PROMPT[2-4]?|PROMPT_COMMAND|PROMPT_EOL_MARK|RPS[12]"
+              + "|MAILPATH|MAILCHECK"
               + "|S?RANDOM|SECONDS|OPTIND|LINENO|HISTCMD|HISTSIZE|HISTFILE|TMOUT|path|fpath|prompt"
-              + "|BASH.*|LD_.*|DYLD_.*");
+              + "|BASH|BASH_.*|BASHOPTS|BASHPID|LD_.*|DYLD_.*");
+
+  /// Variables that bash or zsh cannot set, although other shells can.
+  private static final Pattern READ_ONLY =
+      Pattern.compile(
+          "E?[UG]ID|PPID|GROUPS|FUNCNAME|DIRSTACK|PIPESTATUS|EPOCHSECONDS|EPOCHREALTIME"
+              + "|ARGC|status");
 
   private static final int CHARS_MAX = 16 << 20;
 
   private final String prefix;
+  private final List<String> allowed;
   private final Map<String, String> keysByName = new TreeMap<>();
   private final List<String> lines = new ArrayList<>();
+  private final List<String> readOnly = new ArrayList<>();
   private long chars;
 
-  ShellVariables(String prefix) {
+  /// The first key that was left out because it belongs to another tree.
+  private @Nullable String foreignKey;
+
+  /// @param allowed names that are neither refused nor reported; commas separate several
+  ShellVariables(String prefix, List<String> allowed) {
     this.prefix = prefix;
+    this.allowed = allowed.stream().flatMap(names -> Stream.of(names.split(" *, *"))).toList();
+  }
+
+  /// Whether the prefix ends with a letter or a digit, so that longer names begin with it too.
+  boolean endsInName() {
+    return !prefix.isEmpty() && Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()));
   }
 
   /// @param pair a line of an export
   void add(JsonObject pair) {
     String key = pair.getString("key");
     String value = pair.getString("value");
+    if (key != null && isOfLock(key, pair.getString("lease", "0"))) {
+      return;
+    }
+    if (key != null && endsInName() && key.indexOf('/', prefix.length()) > prefix.length()) {
+      foreignKey = foreignKey == null ? key : foreignKey;
+      return;
+    }
     if (key == null || value == null || value.indexOf('\0') >= 0) {
       throw refused(
           pair.getString("key", pair.getString("keyBase64")), "a variable can hold only text");
@@ -45,8 +77,13 @@ final class ShellVariables {
     if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
       throw refused(key, "'" + name + "' is not the name of a variable");
     }
-    if (UNSAFE.matcher(name).matches()) {
-      throw refused(key, name + " controls the shell or its programs");
+    if (UNSAFE.matcher(name).matches() && !allowed.contains(name)) {
+      throw ClusterException.negative(
+          "cannot export '%s': %s controls the shell or its programs".formatted(key, name),
+          "add --allow " + name + " if you trust its value");
+    }
+    if (READ_ONLY.matcher(name).matches() && !allowed.contains(name)) {
+      readOnly.add(name);
     }
     String other = keysByName.put(name, key);
     if (other != null) {
@@ -59,8 +96,24 @@ final class ShellVariables {
     }
   }
 
-  List<String> lines() {
-    return lines;
+  private static boolean isOfLock(String key, String lease) {
+    return LockClaim.nameOf(Bytes.of(key), Long.parseUnsignedLong(lease, 16)) != null;
+  }
+
+  void print(Report report) {
+    if (foreignKey != null) {
+      report.warn(
+          WarningCode.AMBIGUOUS,
+          "there is no tree '%s/', and keys of other trees such as '%s' are left out"
+              .formatted(prefix, foreignKey));
+    }
+    for (String name : readOnly) {
+      report.warn(
+          WarningCode.READ_ONLY,
+          "bash or zsh cannot set %s, so their eval may fail; rename the key, or add --allow %1$s"
+              .formatted(name));
+    }
+    lines.forEach(report::line);
   }
 
   private static ClusterException refused(String key, String reason) {

@@ -58,8 +58,7 @@ public final class CommandRun {
   ///
   /// @param event the event, as the error names it
   /// @param advice what to do after a failure
-  /// @param input the standard input of the command. The command reads it from a temporary file, so
-  ///   it is complete even if raftctl is killed
+  /// @param input the standard input of the command
   /// @throws ClusterException if the command cannot be run, or fails
   public static void runFor(
       String event,
@@ -71,20 +70,9 @@ public final class CommandRun {
       throws InterruptedException {
     CommandRun run = new CommandRun();
     try {
-      Path file = Files.createTempFile("raftctl-", ".input");
-      try {
-        Files.write(file, input);
-        Process started = run.start(words, variables, file, console);
-        // Windows cannot delete the file while the command has it open.
-        var _ = started.onExit().thenRun(file.toFile()::delete);
-      } finally {
-        var _ = file.toFile().delete(); // The command has opened it.
-      }
+      var _ = run.start(words, variables, input, console);
     } catch (ClusterException e) {
       throw ClusterException.local(event + ": " + e.problem().message(), advice);
-    } catch (IOException e) {
-      throw FileErrors.failed(
-          event + ": cannot write the command's input to a temporary file", e, advice);
     }
     int code = run.awaitEnd();
     if (code != 0) {
@@ -98,10 +86,30 @@ public final class CommandRun {
   /// @param variables added to the environment; an empty value removes a variable
   /// @throws ClusterException if it cannot be run. [#exitCode] has the exit code for that
   public Process start(List<String> words, Map<String, String> variables, Console console) {
-    return start(words, variables, null, console);
+    return launch(words, variables, null, console);
   }
 
-  private synchronized Process start(
+  /// The same with other standard input. The command reads it from a temporary file, so it is
+  /// complete even if raftctl is killed.
+  public Process start(
+      List<String> words, Map<String, String> variables, byte[] input, Console console) {
+    try {
+      Path file = Files.createTempFile("raftctl-", ".input");
+      try {
+        Files.write(file, input);
+        Process started = launch(words, variables, file, console);
+        // Windows cannot delete the file while the command has it open.
+        var _ = started.onExit().thenRun(file.toFile()::delete);
+        return started;
+      } finally {
+        var _ = file.toFile().delete(); // The command has opened it.
+      }
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot write the command's input to a temporary file", e);
+    }
+  }
+
+  private synchronized Process launch(
       List<String> words, Map<String, String> variables, @Nullable Path input, Console console) {
     if (ended || !atExit.set()) {
       throw ClusterException.local("the command was not run, because raftctl got a signal", "");
@@ -144,6 +152,12 @@ public final class CommandRun {
     int code = Objects.requireNonNull(process).waitFor();
     release();
     return code;
+  }
+
+  /// Whether a signal to this process has ended the command, whose exit code then says nothing
+  /// about its work.
+  public synchronized boolean wasInterrupted() {
+    return ended;
   }
 
   /// Ends the run. It waits for a call of [#end], which holds the monitor until it is over.

@@ -2,16 +2,13 @@ package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
+import io.raftctl.cli.terminal.ControlCharacters;
 import io.raftctl.client.LogEntry;
 import io.raftctl.store.ReadableText;
 import java.util.Base64;
-import java.util.regex.Pattern;
 
 /// The text and the JSON of an entry, from a directory or from a running node.
 final class LogLine {
-  /// Characters with which a command could move the cursor of a terminal; tabs are harmless.
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cntrl}\u0080-\u009f&&[^\t]]");
-
   private LogLine() {}
 
   /// The index, the term and further cells, separated by tabs.
@@ -27,9 +24,7 @@ final class LogLine {
   /// The command, or the description of another entry, in one line; empty if there is neither.
   static String command(LogEntry entry) {
     String text = entry.text() != null ? entry.text() : description(entry);
-    return CONTROL
-        .matcher(text.replace("\n", "\\n").replace("\r", "\\r"))
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+    return ControlCharacters.escaped(text.replace("\n", "\\n").replace("\r", "\\r"));
   }
 
   private static String description(LogEntry entry) {

@@ -5,6 +5,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.ControlCharacters;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -92,7 +93,7 @@ public final class ConsoleLog implements NodeLog {
         isJson
             ? JsonWriter.string(
                 JsonData.of("level", word).and("ts", time).and("node", node).and("msg", line))
-            : time + " " + word + " node " + node + ": " + line;
+            : time + " " + word + " node " + node + ": " + ControlCharacters.escaped(line);
     return text + "\n";
   }
 }

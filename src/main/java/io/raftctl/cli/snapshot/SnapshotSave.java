@@ -7,6 +7,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.SnapshotStream;
 import io.raftctl.client.InterruptibleRead;
+import io.raftctl.client.SpooledInput;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import java.io.FilterInputStream;
@@ -46,9 +47,10 @@ final class SnapshotSave {
   /// Bytes that were written cannot be taken back. If the connection to the node fails, the end of
   /// the snapshot is missing and the exit code is not 0.
   private ExitCode toOutput(SnapshotStream stream) {
-    try {
+    try (var spooled = new SnapshotStream(stream.endpoint(), SpooledInput.of(stream.bytes()))) {
       Snapshot _ =
-          copy(stream, new Output(report.console()), Path.of(System.getProperty("java.io.tmpdir")));
+          copy(
+              spooled, new Output(report.console()), Path.of(System.getProperty("java.io.tmpdir")));
       return ExitCode.DONE;
     } catch (IOException e) {
       return broken(stream, e);

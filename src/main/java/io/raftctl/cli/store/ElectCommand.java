@@ -107,7 +107,7 @@ public final class ElectCommand extends Subcommand {
   private int campaign(List<String> words, StoreClient store, Report report)
       throws InterruptedException {
     Bytes seen = Bytes.of(Options.valueOr(value, String.valueOf(ProcessHandle.current().pid())));
-    Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
+    Duration time = Options.valueOr(ttl, GuardedCommand.TTL);
     OnLost action = OnLost.of(onLost);
     String warning = "this host no longer leads '" + name.getValue() + "'";
     Candidate last = null;
@@ -140,7 +140,7 @@ public final class ElectCommand extends Subcommand {
 
   private ExitCode observe(List<String> words, StoreClient store, Report report)
       throws InterruptedException {
-    String election = name.getValue();
+    Bytes election = Bytes.of(name.getValue());
     KeyRange all = LockClaim.all(election);
     KeyValue last = null;
     while (!report.console().isClosed()) {

@@ -17,6 +17,7 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.KeyWait;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.WorkQueue;
 import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.KeyValueStore;
@@ -27,12 +28,14 @@ import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// `get`: reads a key, or all keys with a prefix, now or at an earlier revision.
+/// `get`: reads a key or all keys with a prefix, waits for a key, or takes one as a job.
 public final class GetCommand extends Subcommand {
+  private final IntConsumer exit;
   private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final OptionSpec prefix =
       syntax.flag("--prefix", "Print all keys that start with K, each with its value on a line.");
@@ -51,8 +54,14 @@ public final class GetCommand extends Subcommand {
       syntax.duration("--wait", "Wait up to this time for the key to exist.", Durations::parseWait);
   private final OptionSpec until =
       syntax.option("--value", "V", "Require this value, or with --wait, wait for it.");
+  private final JobWorker worker = new JobWorker(syntax);
   private final ConsistencyOption consistency = new ConsistencyOption(syntax);
   private final ClientOptions client = new ClientOptions(syntax);
+
+  /// @param exit ends this process with an exit code of the command
+  public GetCommand(IntConsumer exit) {
+    this.exit = exit;
+  }
 
   @Override
   protected String help() {
@@ -62,6 +71,10 @@ public final class GetCommand extends Subcommand {
     Exit code 1: the key does not exist, or the revision was compacted.
     With --prefix, keys and values are quoted as in commands if they contain spaces.
 
+    With --prefix --take -- CMD, the keys are a queue of jobs. CMD reads one job from its
+    standard input, and the job is deleted only if CMD succeeds. Otherwise it runs again,
+    so each job runs at least once. The exit code is that of CMD, or 123 as for lock.
+
     Examples:
       raftctl get greeting
       value=$(raftctl get greeting) || echo 'no greeting'
@@ -70,17 +83,22 @@ public final class GetCommand extends Subcommand {
       raftctl get user/ --prefix --limit 10
       raftctl get greeting --wait 1m
       raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take
+      raftctl put jobs/2 crop && raftctl get jobs/ --prefix --take -- cat
     """;
   }
 
   @Override
   public ExitCode run(Report report) throws IOException, InterruptedException {
+    List<String> words = worker.words();
     refuseConflicts();
+    if (!words.isEmpty()) {
+      refuseConflictsWithCommand(report);
+    }
     ClusterClient cluster = client.client(report.console());
     StoreClient store = new StoreClient(cluster);
     String name = key.getValue();
     if (isAnyGiven(take, wait, until)) {
-      return printAwaited(Bytes.of(name), store, report);
+      return await(Bytes.of(name), words, store, report);
     }
     if (isAnyGiven(prefix, revision, keysOnly, limit)) {
       return printRange(Bytes.of(name), store, report);
@@ -128,6 +146,23 @@ public final class GetCommand extends Subcommand {
     }
   }
 
+  private void refuseConflictsWithCommand(Report report) {
+    if (!Options.isSet(prefix) || !Options.isSet(take) || Options.isSet(raw)) {
+      throw ClusterException.usage("a command needs --prefix and --take, and excludes --raw", "");
+    }
+    if (!report.console().hasInput()) {
+      throw ClusterException.usage("get cannot run a command here", "run it from a shell");
+    }
+  }
+
+  private void print(KeyValue pair, Report report) {
+    if (report.json()) {
+      report.line(KeyJson.of(pair, false));
+    } else {
+      print(pair.value(), report);
+    }
+  }
+
   private void print(Bytes value, Report report) {
     if (Options.isSet(raw)) {
       report.console().out().writeBytes(value.shared());
@@ -136,38 +171,76 @@ public final class GetCommand extends Subcommand {
     }
   }
 
-  private ExitCode printAwaited(Bytes name, StoreClient store, Report report)
+  private ExitCode await(Bytes name, List<String> words, StoreClient store, Report report)
       throws InterruptedException {
     if (name.isEmpty()) { // Often a variable that was not set.
       return report.misused("the key is empty", "name a key or a prefix");
     }
-    boolean many = Options.isSet(prefix);
-    KeyWait keys =
-        new KeyWait(
-            store,
-            many ? KeyRange.prefix(name) : KeyRange.key(name),
-            Deadline.after(Options.valueOr(wait, Duration.ZERO)));
+    KeyRange keys = Options.isSet(prefix) ? KeyRange.prefix(name) : KeyRange.key(name);
+    Deadline deadline = Deadline.after(Options.valueOr(wait, Duration.ZERO));
+    if (Options.isSet(take)) {
+      WorkQueue queue = new WorkQueue(store, keys, deadline);
+      return words.isEmpty() ? printTaken(queue, report) : runJob(words, queue, report);
+    }
     String wanted = until.getValue();
     KeyValue found =
-        Options.isSet(take)
-            ? keys.takeFirst()
-            : keys.await(pair -> wanted == null || pair.value().equals(Bytes.of(wanted)));
+        new KeyWait(store, keys, deadline)
+            .await(pair -> wanted == null || pair.value().equals(Bytes.of(wanted)));
     if (found == null) {
-      return report.negative(
-          NegativeCode.NOT_FOUND,
-          "there is no key %s'%s'%s"
-              .formatted(
-                  many ? "that starts with " : "",
-                  name,
-                  wanted == null ? "" : " with the value '" + wanted + "'"),
-          "");
+      return reportMissing(wanted == null ? "" : " with the value '" + wanted + "'", report);
     }
-    if (report.json()) {
-      report.line(KeyJson.of(found, false));
-    } else {
-      print(found.value(), report);
+    print(found, report);
+    return ExitCode.DONE;
+  }
+
+  /// Deletes a key only if its value can be written to the output.
+  private ExitCode printTaken(WorkQueue queue, Report report) throws InterruptedException {
+    report.console().whenReaderEnds(queue::cancel);
+    KeyValue job = queue.take();
+    if (job == null) {
+      return queue.isCancelled()
+          ? report.failed("nothing was taken, because the reader of standard output has ended", "")
+          : reportNoJob(queue, report);
+    }
+    print(job, report);
+    if (!report.console().isClosed()) {
+      return ExitCode.DONE;
+    }
+    String problem = "cannot write '" + job.key() + "' to standard output";
+    try {
+      queue.putBack(job);
+    } catch (ClusterException e) {
+      return report.failed(
+          problem + ", and cannot put it back: " + e.problem().message(),
+          "'raftctl get' shows its value with --revision " + job.modRevision());
+    }
+    return report.failed(
+        problem + ", so it was put back", "check the disk or the program that reads the output");
+  }
+
+  private ExitCode runJob(List<String> words, WorkQueue queue, Report report)
+      throws InterruptedException {
+    WorkQueue.HeldJob job = queue.hold(worker.ttl());
+    if (job == null) {
+      return reportNoJob(queue, report);
+    }
+    int code = worker.run(words, job, queue, report);
+    if (code != 0) {
+      exit.accept(code);
     }
     return ExitCode.DONE;
+  }
+
+  private ExitCode reportNoJob(WorkQueue queue, Report report) {
+    return reportMissing(
+        queue.hasHeldJob() ? ", except for jobs that run or wait for a retry" : "", report);
+  }
+
+  private ExitCode reportMissing(String condition, Report report) {
+    String form = Options.isSet(prefix) ? "that starts with " : "";
+    String name = key.getValue();
+    return report.negative(
+        NegativeCode.NOT_FOUND, "there is no key %s'%s'%s".formatted(form, name, condition), "");
   }
 
   private ExitCode printRange(Bytes start, StoreClient store, Report report) {

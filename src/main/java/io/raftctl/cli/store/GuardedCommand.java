@@ -9,12 +9,14 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.lab.repl.PassedSignals;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.system.process.Signal;
 import io.raftctl.system.process.Watchdog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,12 @@ import picocli.CommandLine.Model.OptionSpec;
 /// [#close] deletes the key. If a signal ends the process, the key is deleted too, but only after
 /// the command was ended.
 final class GuardedCommand implements AutoCloseable {
+  /// The exit code if the command was killed because the key was lost.
+  static final int LOST = 123;
+
+  /// The default of `--ttl`.
+  static final Duration TTL = Duration.ofSeconds(10);
+
   /// The time in which a program such as an editor restores the terminal after Ctrl-Z.
   private static final long STOP_DELAY_NANOS = 200_000_000;
 
@@ -40,6 +48,8 @@ final class GuardedCommand implements AutoCloseable {
 
   /// Whether `--on-lost` has taken effect.
   private boolean lost;
+
+  private boolean isAbandoned;
 
   /// The end of a command.
   ///
@@ -65,17 +75,31 @@ final class GuardedCommand implements AutoCloseable {
   ///
   /// @param warning the text that reports a loss
   End run(List<String> words, String warning, Report report) throws InterruptedException {
-    Map<String, String> variables =
-        Map.of(
-            "RAFTCTL_FENCE", String.valueOf(candidate.fence()),
-            "RAFTCTL_LOCK_KEY", candidate.key().text());
+    return run(words, Map.of(), null, warning, report);
+  }
+
+  /// @param more variables besides those of the lock
+  /// @param input the command's standard input; null for that of this process
+  End run(
+      List<String> words,
+      Map<String, String> more,
+      @Nullable Bytes input,
+      String warning,
+      Report report)
+      throws InterruptedException {
+    Map<String, String> variables = new TreeMap<>(more);
+    variables.put("RAFTCTL_FENCE", String.valueOf(candidate.fence()));
+    WatchCommand.add("RAFTCTL_LOCK_KEY", candidate.key(), variables);
     PassedSignals signals = new PassedSignals();
     signals.passUserSignals();
     signals.replaceStops(this::suspend);
     try (Watchdog watchdog = watchdog()) {
       Process process;
       try {
-        process = command.start(words, variables, report.console());
+        process =
+            input == null
+                ? command.start(words, variables, report.console())
+                : command.start(words, variables, input.shared(), report.console());
       } catch (ClusterException e) {
         report.fail(e.problem());
         return new End(CommandRun.exitCode(e), false);
@@ -163,10 +187,18 @@ final class GuardedCommand implements AutoCloseable {
     candidate.close();
   }
 
-  /// Deletes the key. The command must have ended.
+  /// Leaves the key until its lease ends. The command must have ended.
+  void abandon() {
+    if (atExit.unset()) {
+      candidate.abandon();
+      isAbandoned = true;
+    }
+  }
+
+  /// Deletes the key, unless it was abandoned. The command must have ended.
   @Override
   public void close() {
-    if (atExit.unset()) {
+    if (!isAbandoned && atExit.unset()) {
       candidate.close();
     }
   }

@@ -147,7 +147,7 @@ public final class LeaseCommand extends Subcommand {
   private static ExitCode describe(List<Long> ids, Leases leases, Report report) {
     ExitCode code = ExitCode.DONE;
     for (long id : ids) {
-      TimedLease lease = leases.find(id);
+      TimedLease lease = leases.find(id, true);
       if (lease == null) {
         code = ended(id, report);
       } else if (report.json()) {

@@ -21,9 +21,6 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `lock`: runs a command while it holds a lock.
 public final class LockCommand extends Subcommand {
-  /// The exit code if the command was killed because the lock was lost.
-  private static final int LOST = 123;
-
   private final IntConsumer exit;
   private final PositionalParamSpec name = syntax.name("0", "1", "NAME", "The name of the lock.");
   private final ChildCommand command = new ChildCommand(syntax, 1, "The command to run, after --.");
@@ -85,7 +82,7 @@ public final class LockCommand extends Subcommand {
       return report.misused("-E needs --wait", "add --wait 0s to try once");
     }
     StoreClient store = new StoreClient(client.client(report.console()));
-    Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
+    Duration time = Options.valueOr(ttl, GuardedCommand.TTL);
     OnLost action = OnLost.of(onLost);
     Candidate candidate = new Candidate(name.getValue(), Bytes.EMPTY, time, store);
     int code;
@@ -94,7 +91,7 @@ public final class LockCommand extends Subcommand {
       if (candidate.awaitVictory(wait.getValue())) {
         String warning = "the lock '" + name.getValue() + "' was lost";
         GuardedCommand.End end = guarded.run(words, warning, report);
-        code = end.lost() && action.kills() ? LOST : end.exitCode();
+        code = end.lost() && action.kills() ? GuardedCommand.LOST : end.exitCode();
       } else if (busyCode.getValue() == null) {
         return reportBusy(report);
       } else {

@@ -4,6 +4,7 @@
 /// commands                  -> client.store.StoreClient
 /// LockCommand, ElectCommand -> client.store.Candidate
 ///                           -> GuardedCommand: runs a program, and acts if the key is lost
+/// GetCommand -> JobWorker   -> client.store.WorkQueue, GuardedCommand
 /// ```
 ///
 /// Read [io.raftctl.client.store] first.

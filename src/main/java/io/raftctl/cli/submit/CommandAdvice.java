@@ -85,20 +85,16 @@ final class CommandAdvice {
     String[] words = command.strip().split("\\s+", 2);
     String lower = words[0].toLowerCase(Locale.ROOT);
     String verb = SYNONYMS.getOrDefault(lower, lower);
-    String committed =
-        "the command is committed at index " + index + " of the log, but changes no key";
+    String ignored =
+        "the store did not understand the command at index " + index + ", so no key has changed";
     if (!VERBS.contains(verb)) {
-      return committed + "; to store a value, submit 'put KEY VALUE'";
+      return ignored + "; to store a value, submit 'put KEY VALUE'";
     }
     if (!verb.equals(words[0])) {
-      return committed
-          + "; did you mean '"
-          + verb
-          + (words.length > 1 ? " " + words[1] : "")
-          + "'?";
+      return ignored + "; did you mean '" + verb + (words.length > 1 ? " " + words[1] : "") + "'?";
     }
     return verb.equals("incr") && command.contains(" --ttl")
-        ? committed + "; --ttl needs a whole N, a time such as 30s, and release 0.6.0 on all nodes"
-        : committed;
+        ? ignored + "; --ttl needs a whole N, a time such as 30s, and release 0.6.0 on all nodes"
+        : ignored;
   }
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param err errors and progress
 /// @param wording how messages name other commands
 /// @param certificates for a command that names none: at a prompt, those of its cluster
+/// @param isOfProcess whether the data end up on the standard output of this process
 public record Console(
     InputStream in,
     String inputName,
@@ -29,50 +30,57 @@ public record Console(
     Map<String, String> env,
     Path directory,
     Wording wording,
-    @Nullable TlsIdentity certificates) {
+    @Nullable TlsIdentity certificates,
+    boolean isOfProcess) {
   /// The `in` of commands at a prompt or in a script, which have no standard input.
   public static final InputStream NO_INPUT = new ByteArrayInputStream(new byte[0]);
 
   /// Creates the console of a command that was started in a shell.
   public Console(
       InputStream in, PrintStream out, PrintStream err, Map<String, String> env, Path directory) {
-    this(in, "", out, err, env, directory, Wording.SHELL, null);
+    this(in, "", out, err, env, directory, Wording.SHELL, null, false);
   }
 
   /// The streams of this process. Text is always written as UTF-8, whatever the locale is.
   public static Console ofProcess(StandardOutput out) {
     return new Console(
         new StandardInput(),
+        "",
         new PrintStream(new BufferedOutputStream(out, 1 << 15), false, UTF_8),
         new StandardError(),
         System.getenv(),
-        Path.of(""));
+        Path.of(""),
+        Wording.SHELL,
+        null,
+        true);
   }
 
   /// The same with another input.
   ///
   /// @param name the name of the input in messages
   public Console reading(InputStream data, String name) {
-    return new Console(data, name, out, err, env, directory, wording, certificates);
+    return new Console(data, name, out, err, env, directory, wording, certificates, isOfProcess);
   }
 
   /// The same with other streams to write to.
   public Console writing(PrintStream data, PrintStream everythingElse) {
-    return new Console(in, inputName, data, everythingElse, env, directory, wording, certificates);
+    return new Console(
+        in, inputName, data, everythingElse, env, directory, wording, certificates, isOfProcess);
   }
 
   /// The same with other environment variables.
   public Console withEnvironment(Map<String, String> variables) {
-    return new Console(in, inputName, out, err, variables, directory, wording, certificates);
+    return new Console(
+        in, inputName, out, err, variables, directory, wording, certificates, isOfProcess);
   }
 
   /// The same with other names for recommended commands.
   public Console wording(Wording other) {
-    return new Console(in, inputName, out, err, env, directory, other, certificates);
+    return new Console(in, inputName, out, err, env, directory, other, certificates, isOfProcess);
   }
 
   public Console withCertificates(@Nullable TlsIdentity other) {
-    return new Console(in, inputName, out, err, env, directory, wording, other);
+    return new Console(in, inputName, out, err, env, directory, wording, other, isOfProcess);
   }
 
   /// Replaces a leading `~/` by the home directory, as a shell does.
@@ -106,6 +114,11 @@ public record Console(
     return terminal != null && terminal.isTerminal();
   }
 
+  /// Whether `out` ends up at a terminal, directly or through a prompt.
+  public boolean printsToTerminal() {
+    return isOfProcess && Terminals.isOutput();
+  }
+
   /// Whether a person sees `err`, even if the data go through pipes.
   public boolean isAttended() {
     return err instanceof StandardError
@@ -115,8 +128,14 @@ public record Console(
   /// Ends this process as soon as the reader of its output has ended, as `tail -f` does. It has no
   /// effect at a prompt.
   public void exitWithReader() {
+    whenReaderEnds(() -> System.exit(0));
+  }
+
+  /// Runs an action on another thread once the reader of the output has ended. It has no effect at
+  /// a prompt.
+  public void whenReaderEnds(Runnable action) {
     if (in instanceof StandardInput) {
-      OutputReader.whenGone(() -> System.exit(0));
+      OutputReader.whenGone(action);
     }
   }
 

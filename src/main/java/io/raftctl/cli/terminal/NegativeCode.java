@@ -7,6 +7,7 @@ import io.raftctl.lab.Named;
 public enum NegativeCode implements Named {
   NEGATIVE("the state machine refused the request, or no request of `bench` succeeded"),
   NOT_FOUND("there is no such key or lease"),
+  NO_TTL("`ttl` found a key that never expires"),
   EXISTS("`put --if-absent` found the key"),
   CHANGED("`put --if-revision` found another revision"),
   LOCKED("the lock was not free in time; `lock -E` sets another exit code"),

@@ -35,9 +35,10 @@ public final class Report {
     return json;
   }
 
-  /// A line of data.
+  /// A line of data. A terminal gets its control characters as escapes, and a pipe the exact text.
   public void line(String text) {
-    console.out().append(text).append('\n');
+    boolean isUnsafe = ControlCharacters.occurIn(text) && console.printsToTerminal();
+    console.out().append(isUnsafe ? ControlCharacters.escaped(text) : text).append('\n');
   }
 
   /// An object of data, on a line of its own.

@@ -9,6 +9,7 @@ public enum WarningCode implements Named {
   NOT_UNDERSTOOD("a command is in the log, but the store ignores it"),
   ALTERED("a reply may have had bytes that are not UTF-8"),
   EMPTY("`export` found no key"),
+  READ_ONLY("`export --env` prints a variable that bash or zsh cannot set"),
   INCOMPLETE("`import` leaves out a part of its input, or does not interpret it"),
   LOST("a lock or a leadership was lost while its command ran"),
   LATE_NODES("some nodes may not know a change of the tokens yet"),

@@ -1,9 +1,7 @@
 package io.raftctl.client.store;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.store.logic.LeaseTimer;
 import io.raftctl.client.store.logic.LockClaim;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
@@ -16,7 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A client that waits for a lock or takes part in an election. Threads of its own renew its lease
@@ -29,13 +26,8 @@ public final class Candidate implements AutoCloseable {
   /// For the first requests, which follow each other at once.
   private final StoreClient opening;
 
-  private final Leases leases;
-  private final LeaseTimer timer;
+  private final RenewedLease lease;
   private final LockClaim claim;
-  private final Thread renewer;
-
-  /// Reaches 0 when a thread finds the claim lost.
-  private final CountDownLatch loss = new CountDownLatch(1);
 
   /// A revision at which the key was the oldest; 0 before that.
   private volatile long victory;
@@ -52,17 +44,15 @@ public final class Candidate implements AutoCloseable {
   /// @param ttl the time after which the key is deleted if this process is gone
   public Candidate(String name, Bytes value, Duration ttl, StoreClient store) {
     this.store = store;
-    this.leases = new Leases(store);
-    this.timer = new LeaseTimer(ttl, System.nanoTime());
     this.opening = store.series();
-    long lease = new Leases(opening).grant(ttl);
-    this.renewer = repeat(() -> until(timer.renewAtNanos()), () -> renew(lease));
+    this.lease = new RenewedLease(ttl, store, opening);
     try {
-      Request.Put put =
-          new Request.Put(LockClaim.key(name, lease), value, lease, false, false, false);
-      this.claim = new LockClaim(name, lease, opening.write(put).result().revision(), timer);
+      Bytes key = LockClaim.key(Bytes.of(name), lease.id());
+      Request.Put put = new Request.Put(key, value, lease.id(), false, false, false);
+      long fence = opening.write(put).result().revision();
+      this.claim = new LockClaim(Bytes.of(name), lease.id(), fence, lease.timer());
     } catch (ClusterException e) {
-      renewer.interrupt(); // If the key exists, it is deleted with its lease.
+      lease.abandon(); // If the key exists, it is deleted with its lease.
       throw e.is(ErrorCode.INDETERMINATE)
           ? ClusterException.unavailable(
               "no node has answered in time, so nothing was run",
@@ -71,38 +61,15 @@ public final class Candidate implements AutoCloseable {
     }
   }
 
-  /// Runs a task after each pause, until the claim is lost or the new thread is interrupted.
-  private Thread repeat(Supplier<Duration> pause, Runnable task) {
-    Runnable loop =
-        () -> {
-          try {
-            while (!loss.await(pause.get().toNanos(), TimeUnit.NANOSECONDS) && !isLost()) {
-              try {
-                task.run();
-              } catch (ClusterException e) {
-                // It is repeated. If no node answers, the time of the lease runs out.
-              }
-              var _ = isLost(); // Ends the wait of others at once.
-            }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        };
-    return Thread.ofPlatform().daemon().name("candidate").start(loop);
-  }
-
-  private static Duration until(long nanos) {
-    return new Deadline(nanos).remaining();
-  }
-
-  private void renew(long lease) {
-    long sent = System.nanoTime();
-    try {
-      boolean exists = leases.renew(lease) > 0;
-      timer.answered(sent, exists, System.nanoTime());
-    } catch (ClusterException e) {
-      timer.failed(System.nanoTime());
-    }
+  /// The holder of a lock whose key was created while the lock was free.
+  ///
+  /// @param fence the revision that has created the key
+  Candidate(Bytes name, RenewedLease lease, long fence, StoreClient store) {
+    this.store = store;
+    this.opening = store;
+    this.lease = lease;
+    this.claim = new LockClaim(name, lease.id(), fence, lease.timer());
+    this.victory = fence;
   }
 
   public Bytes key() {
@@ -116,11 +83,7 @@ public final class Candidate implements AutoCloseable {
 
   /// Whether the key may be gone.
   public boolean isLost() {
-    boolean lost = timer.isLost(System.nanoTime());
-    if (lost) {
-      loss.countDown();
-    }
-    return lost;
+    return lease.isLost();
   }
 
   /// A revision at which this candidate had won; 0 before its victory.
@@ -210,11 +173,11 @@ public final class Candidate implements AutoCloseable {
   /// Waits until the key of this winner may be gone.
   public void awaitLoss() throws InterruptedException {
     List<Thread> guards =
-        List.of(repeat(() -> WATCH_PAUSE, this::watchKey), repeat(timer::interval, this::readKey));
+        List.of(
+            lease.repeat(() -> WATCH_PAUSE, this::watchKey),
+            lease.repeat(lease.timer()::interval, this::readKey));
     try {
-      while (!isLost()) {
-        var _ = loss.await(until(timer.certainUntilNanos()).toNanos(), TimeUnit.NANOSECONDS);
-      }
+      lease.awaitLoss();
     } finally {
       guards.forEach(Thread::interrupt);
     }
@@ -238,14 +201,14 @@ public final class Candidate implements AutoCloseable {
 
   /// Stops renewing the lease. The key is deleted when the lease ends, as if this process had died.
   public void abandon() {
-    renewer.interrupt();
+    lease.abandon();
   }
 
   /// Ends the lease of a closed candidate if it was lost. After an outage the key may still exist,
   /// and would make all others wait for its whole time.
   public void revokeIfLost() {
     if (isLost()) {
-      leases.revokeUnused(claim.lease());
+      lease.revoke();
     }
   }
 
@@ -254,7 +217,7 @@ public final class Candidate implements AutoCloseable {
   public void close() {
     abandon();
     if (!isLost()) {
-      leases.revokeUnused(claim.lease());
+      lease.revoke();
     }
   }
 }

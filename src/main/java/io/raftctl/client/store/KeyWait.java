@@ -5,24 +5,27 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.logic.Failover;
-import io.raftctl.client.store.logic.JobClaim;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.Result;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for a key, or takes it as a job of a queue. It makes at least one attempt, and outlasts
-/// outages and compactions until its deadline.
+/// Waits for keys. It makes at least one attempt, and outlasts outages and compactions until its
+/// deadline.
 public final class KeyWait {
   private final StoreClient store;
   private final KeyRange keys;
   private final Deadline deadline;
+
+  private volatile @Nullable Future<KeyValue> nextChange;
+  private volatile boolean isCancelled;
 
   public KeyWait(StoreClient store, KeyRange keys, Deadline deadline) {
     this.store = store;
@@ -36,31 +39,57 @@ public final class KeyWait {
       try {
         StoreClient.Pairs now = store.read(Request.Range.first(keys), false);
         KeyValue found = now.pairs().stream().filter(isWanted).findFirst().orElse(null);
-        return found != null || deadline.isOver() ? found : awaitPut(now.revision() + 1, isWanted);
+        if (found != null || isOver()) {
+          return found;
+        }
+        found = awaitChange(now.revision() + 1, it -> !it.isDeletion() && isWanted.test(it));
+        if (found != null) {
+          return found;
+        }
       } catch (ClusterException e) {
         pauseOrGiveUp(e);
       }
     }
   }
 
-  private void pauseOrGiveUp(ClusterException failure) {
+  /// Ends the wait early. Any thread may call.
+  void cancel() {
+    isCancelled = true;
+    Future<KeyValue> awaited = nextChange;
+    if (awaited != null) {
+      awaited.cancel(true);
+    }
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
+  boolean isOver() {
+    return isCancelled || deadline.isOver();
+  }
+
+  /// Returns if another attempt may succeed, and otherwise throws the failure.
+  void pauseOrGiveUp(ClusterException failure) {
     boolean isCompacted = failure.is(ErrorCode.NEGATIVE);
     if (!(isCompacted || failure.is(ErrorCode.UNAVAILABLE))
-        || deadline.isOver()
+        || isOver()
         || !ClusterClient.pause(Failover.PAUSE)) {
       throw failure;
     }
   }
 
-  private @Nullable KeyValue awaitPut(long from, Predicate<KeyValue> isWanted)
+  /// The first wanted change from a revision on, or null if the wait is over before. The watch's
+  /// node may be cut off, so only another read proves that there was no such change.
+  @Nullable KeyValue awaitChange(long from, Predicate<KeyValue> isWanted)
       throws InterruptedException {
-    FutureTask<KeyValue> put = new FutureTask<>(() -> nextPut(from, isWanted));
-    Thread watching = Thread.ofPlatform().daemon().name("wait for a key").start(put);
+    FutureTask<KeyValue> change = new FutureTask<>(() -> watch(from, isWanted));
+    nextChange = change;
+    Thread watching = Thread.ofPlatform().daemon().name("wait for a key").start(change);
     try {
-      return put.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      // The watch's node may be cut off, so only a read proves that there is no such key.
-      return await(isWanted);
+      return isCancelled ? null : change.get(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException | CancellationException e) {
+      return null;
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ClusterException failure
           ? failure
@@ -70,39 +99,15 @@ public final class KeyWait {
     }
   }
 
-  private KeyValue nextPut(long from, Predicate<KeyValue> isWanted) {
+  private KeyValue watch(long from, Predicate<KeyValue> isWanted) {
     try (WatchFeed feed = store.watch(keys, from, false)) {
       while (true) {
         for (KeyValue change : feed.take().events()) {
-          if (!change.isDeletion() && isWanted.test(change)) {
+          if (isWanted.test(change)) {
             return change;
           }
         }
       }
-    }
-  }
-
-  /// Deletes the first key, and returns it. No other client gets the same one. Null if the time is
-  /// over.
-  public @Nullable KeyValue takeFirst() throws InterruptedException {
-    while (true) {
-      KeyValue first = await(_ -> true);
-      try {
-        if (first == null || deleteIfUnchanged(first)) {
-          return first;
-        }
-      } catch (ClusterException e) {
-        pauseOrGiveUp(e);
-      }
-    }
-  }
-
-  /// A retry gets the reply of the first attempt, so the client knows whether it has won.
-  private boolean deleteIfUnchanged(KeyValue job) {
-    try {
-      return ((Result.Txn) store.write(new JobClaim(job).request()).result()).succeeded();
-    } catch (ClusterException e) {
-      throw e.after("taking '%s' of revision %d: ".formatted(job.key(), job.modRevision()));
     }
   }
 }

@@ -80,9 +80,11 @@ public final class Leases {
   public record TimedLease(long left, long ttl, List<Bytes> keys) {}
 
   /// Null if the lease has ended.
-  public @Nullable TimedLease find(long id) {
+  ///
+  /// @param withKeys otherwise the list of keys is empty
+  public @Nullable TimedLease find(long id, boolean withKeys) {
     JsonObject request = id(id);
-    request.put("keys", true);
+    request.put("keys", withKeys);
     JsonObject reply = store.read("/v3/lease/timetolive", request);
     if (Gateway.number(reply, "TTL") < 0) {
       return null;

@@ -10,6 +10,7 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome.Done;
+import io.raftctl.client.SpooledInput;
 import io.raftctl.client.logic.Retries;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.request.Bytes;
@@ -144,16 +145,18 @@ public final class StoreClient {
   }
 
   /// All keys with a prefix, of one revision, as JSON lines (docs/use/http.md). The stream fails if
-  /// the node does. The caller closes it.
+  /// the node does, but not if its reader is slow. The caller closes it.
   public InputStream lines(String prefix) {
     ClusterClient series = cluster.series();
     requireStore(series, false);
     String path =
         "/kv/" + HexFormat.of().withPrefix("%").formatHex(prefix.getBytes(UTF_8)) + "?prefix";
-    return series.callLeader(
-        Retries.Kind.READ,
-        series.deadline(),
-        node -> cluster.endpoints().node(node.address(), cluster.deadline()).stream(path, null));
+    return SpooledInput.of(
+        series.callLeader(
+            Retries.Kind.READ,
+            series.deadline(),
+            node ->
+                cluster.endpoints().node(node.address(), cluster.deadline()).stream(path, null)));
   }
 
   /// The size of the largest request that the leader takes.

@@ -6,7 +6,8 @@
 ///                     -> changes: WatchFeed, with logic/WatchCursor
 ///
 /// StoreClient -> LongRead: reads any number of keys in parts
-/// Candidate -> logic/LockClaim: renews the lease of its key, and notices that the key is gone
+/// Candidate -> RenewedLease, logic/LockClaim: keeps its key, and notices that the key is gone
+/// WorkQueue -> KeyWait, logic/JobSearch, logic/JobClaim: takes a job, or holds it as a Candidate
 /// ```
 ///
 /// Read [io.raftctl.client.store.StoreClient] first.

@@ -70,6 +70,7 @@ final class RequestSchedule {
           case 6, 7 -> StoreRequest.DELETE;
           case 8, 9, 10 -> StoreRequest.READ;
           case 11, 12, 13, 14 -> StoreRequest.TXN;
+          case 15 -> random.nextBoolean() ? StoreRequest.JOBS : StoreRequest.PUT;
           case 16 ->
               switch (random.nextInt(3)) {
                 case 0 -> StoreRequest.STREAM;
@@ -77,8 +78,7 @@ final class RequestSchedule {
                 default -> StoreRequest.PUT;
               };
           case 17 -> random.nextBoolean() ? StoreRequest.USER : StoreRequest.HISTORY;
-          case 18, 19, 20, 21, 22, 23 -> StoreRequest.BATCH;
-          default -> StoreRequest.PUT;
+          default -> StoreRequest.BATCH;
         });
   }
 }

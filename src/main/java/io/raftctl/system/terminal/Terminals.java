@@ -12,17 +12,23 @@ import java.nio.file.Files;
 /// and output are.
 public final class Terminals {
   private static final int STD_INPUT_HANDLE = -10;
+  private static final int STD_OUTPUT_HANDLE = -11;
   private static final int UTF_8_CODE_PAGE = 65001;
 
   private Terminals() {}
 
   public static boolean isInput() {
-    if (!OperatingSystem.WINDOWS.isCurrent()) {
-      return isTerminal(0);
-    }
+    return OperatingSystem.WINDOWS.isCurrent() ? isConsole(STD_INPUT_HANDLE) : isTerminal(0);
+  }
+
+  public static boolean isOutput() {
+    return OperatingSystem.WINDOWS.isCurrent() ? isConsole(STD_OUTPUT_HANDLE) : isTerminal(1);
+  }
+
+  private static boolean isConsole(int stream) {
     try (Arena arena = Arena.ofConfined()) {
-      long input = Win32.call("GetStdHandle", STD_INPUT_HANDLE);
-      return Win32.callForInt("GetConsoleMode", input, arena.allocate(Integer.BYTES).address())
+      long handle = Win32.call("GetStdHandle", stream);
+      return Win32.callForInt("GetConsoleMode", handle, arena.allocate(Integer.BYTES).address())
           != 0;
     }
   }

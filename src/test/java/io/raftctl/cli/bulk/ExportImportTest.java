@@ -170,8 +170,55 @@ class ExportImportTest {
     assertThat(run("export " + prefix + " --env").err()).contains("also becomes db_host");
   }
 
+  @Test
+  void nameThatOnlyResemblesAnUnsafeOneIsExported() {
+    load("BASHO=1\nPROMPT_TEMPLATE=2\n");
+
+    assertThat(run("export " + prefix + " --env"))
+        .isEqualTo(done("export BASHO='1'\nexport PROMPT_TEMPLATE='2'\n"));
+  }
+
+  @Test
+  void unsafeNameNeedsAllowAndReadOnlyNameGetsAWarning() {
+    load("ENV=production\nUID=1000\n");
+    String export = "export " + prefix + " --env";
+    String both = "export ENV='production'\nexport UID='1000'\n";
+
+    assertThat(run(export).err()).contains("add --allow ENV");
+    Run warned = run(export + " --allow ENV");
+    assertThat(warned.out()).isEqualTo(both);
+    assertThat(warned.err()).contains("cannot set UID");
+    assertThat(run(export + " --allow ENV,UID")).isEqualTo(done(both));
+  }
+
+  @Test
+  void variablesOfATreeExcludeOtherTreesWithTheSameStart() {
+    run("put " + prefix + "web-prod/PASSWORD other");
+    run("put " + prefix + "webhook_token other");
+    run("put " + prefix + "web/HOST db");
+
+    assertThat(run("export " + prefix + "web --env")).isEqualTo(done("export HOST='db'\n"));
+    assertThat(run("export " + prefix + "webhook_ --env"))
+        .isEqualTo(done("export token='other'\n"));
+
+    run("del " + prefix + "web/HOST");
+    Run withoutTree = run("export " + prefix + "web --env");
+    assertThat(withoutTree.out()).doesNotContain("PASSWORD");
+    assertThat(withoutTree.err()).contains("there is no tree", "web-prod/PASSWORD");
+  }
+
+  @Test
+  void keyOfALockIsNoVariable() {
+    load("HOST=db\n");
+    String lease = run("lease grant 1m").out().strip();
+    run("put " + prefix + lease.replaceFirst("^0+", "") + " host1 --lease " + lease);
+
+    assertThat(run("export " + prefix + " --env")).isEqualTo(done("export HOST='db'\n"));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"x;id", "PATH", "LD_PRELOAD", "RANDOM", "1st"})
+  @ValueSource(
+      strings = {"x;id", "PATH", "LD_PRELOAD", "RANDOM", "PROMPT_COMMAND", "BASH_ENV", "1st"})
   void unsafeNameLeavesNoOutput(String name) {
     run("put " + prefix + "A 1");
     run("put " + prefix + name + " 1");

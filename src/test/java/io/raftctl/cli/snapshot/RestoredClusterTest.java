@@ -161,7 +161,7 @@ class RestoredClusterTest {
   @CsvSource({"RESTORE, --drop-tokens", "RESTORE, --keep-revision", "RECOVER, --keep-revision"})
   void leaseGetsItsWholeTimeAgain(Way way, String option) throws Exception {
     try (OneNodeStore store = restored(way, "new", option)) {
-      assertThat(new Leases(client(store)).find(LEASE).left()).isGreaterThan(5000);
+      assertThat(new Leases(client(store)).find(LEASE, true).left()).isGreaterThan(5000);
     }
   }
 

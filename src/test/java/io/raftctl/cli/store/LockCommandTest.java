@@ -1,14 +1,13 @@
 package io.raftctl.cli.store;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.child.CommandRun;
-import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.store.OneNodeStore.End;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
@@ -23,9 +22,6 @@ import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /// Runs `lock` and `elect` against a node. Each test has a lock of its own.
 @Slow
@@ -69,35 +64,12 @@ class LockCommandTest {
     store.close();
   }
 
-  /// The exit code of the command's process, and its errors.
-  private record End(int code, String err) {}
-
   private static End lock(String... words) {
     return run(LockCommand::new, words);
   }
 
-  private static Console console(OutputStream err) {
-    return new Console(
-        InputStream.nullInputStream(),
-        new PrintStream(new ByteArrayOutputStream(), false, UTF_8),
-        new PrintStream(err, true, UTF_8),
-        store.shell.env(),
-        folder);
-  }
-
   private static End run(Function<IntConsumer, Subcommand> command, String... words) {
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Console console = console(err);
-    int[] code = {0};
-    Subcommand made = command.apply(it -> code[0] = it);
-    CommandLine parser = new CommandLine(made.spec("command"));
-    parser.parseArgs(words);
-    try {
-      ExitCode end = made.run(OutputOptions.report(console, parser.getCommandSpec()));
-      return new End(end == ExitCode.DONE ? code[0] : end.code(), err.toString(UTF_8));
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
+    return store.run(command, words);
   }
 
   private static CompletableFuture<End> start(Supplier<End> command) {
@@ -506,7 +478,7 @@ class LockCommandTest {
   @Test
   @LongRun
   void lockIsHeldUntilAllProcessesOfTheCommandHaveEnded() throws Exception {
-    Console console = console(new ByteArrayOutputStream());
+    Console console = store.console(new ByteArrayOutputStream());
     Endpoints endpoints = Endpoints.find(List.of(), console.env(), folder);
     StoreClient client =
         new StoreClient(new ClusterClient(endpoints, Duration.ofSeconds(10), new ClientSession()));

@@ -52,15 +52,18 @@ class ScriptCommandsTest {
   }
 
   @Test
-  void textThatIsNoCommandIsReportedAsCommitted() {
+  void textThatIsNoCommandIsReportedWithItsIndex() {
     long index = run("submit hello -o json").json().getLong("index");
 
     Run set = run("submit set x 1");
 
     assertThat(set.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(set.out()).startsWith("not understood: the store has no command 'set'");
-    assertThat(set.err()).endsWith("did you mean 'put x 1'?\n");
-    assertThat(Long.parseLong(set.err().replaceAll("(?s).*committed at index (\\d+).*", "$1")))
+    assertThat(set.err()).endsWith("did you mean 'put x 1'?\n").doesNotContain("committed");
+    assertThat(
+            Long.parseLong(
+                set.err()
+                    .replaceAll("(?s).*did not understand the command at index (\\d+).*", "$1")))
         .isGreaterThan(index);
   }
 
@@ -110,6 +113,17 @@ class ScriptCommandsTest {
     assertThat(run("incr hits --ttl 2s")).isEqualTo(done("1\n"));
 
     Await.until("a new window begins", () -> run("incr hits --ttl 1h").out().equals("1\n"));
+  }
+
+  @Test
+  void ttlShowsTheSecondsThatAreLeft() {
+    run("put brief 1 --ttl 1h");
+    run("put lasting 1");
+
+    assertThat(Long.parseLong(run("ttl brief").out().strip())).isBetween(3000L, 3600L);
+    assertThat(run("ttl brief -o json").json()).containsEntry("ttlSeconds", 3600);
+    assertThat(run("ttl lasting -o json").error()).containsEntry("code", "no-ttl");
+    assertThat(run("ttl absent -o json").error()).containsEntry("code", "not-found");
   }
 
   @Test

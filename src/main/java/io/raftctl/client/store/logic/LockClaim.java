@@ -1,8 +1,12 @@
 package io.raftctl.client.store.logic;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// is lost as soon as its timer is.
 ///
 /// @param fence the revision that created the key; it is higher than that of each earlier winner
-public record LockClaim(String name, long lease, long fence, LeaseTimer timer) {
+public record LockClaim(Bytes name, long lease, long fence, LeaseTimer timer) {
   /// The place of a candidate among the others.
   public sealed interface Standing {}
 
@@ -33,12 +37,29 @@ public record LockClaim(String name, long lease, long fence, LeaseTimer timer) {
   public record Lost() implements Standing {}
 
   /// The range with the keys of all candidates. It may also have other keys.
-  public static KeyRange all(String name) {
-    return KeyRange.prefix(Bytes.of(name + "/"));
+  public static KeyRange all(Bytes name) {
+    return KeyRange.prefix(name.with('/'));
   }
 
-  public static Bytes key(String name, long lease) {
-    return Bytes.of(name + "/" + Long.toHexString(lease));
+  public static Bytes key(Bytes name, long lease) {
+    byte[] end = Bytes.of("/" + Long.toHexString(lease)).shared();
+    return Bytes.wrap(
+        ByteBuffer.allocate(name.length() + end.length).put(name.shared()).put(end).array());
+  }
+
+  /// The name of the lock or the election that a key belongs to; null for any other key.
+  ///
+  /// The key of a candidate is named after its lease. A negative id has a minus sign in keys of
+  /// etcd's clients, and none in those of some releases of raftctl.
+  public static @Nullable Bytes nameOf(Bytes key, long lease) {
+    if (lease == 0) {
+      return null;
+    }
+    String bytes = new String(key.shared(), ISO_8859_1);
+    return bytes.endsWith("/" + Long.toHexString(lease))
+            || bytes.endsWith("/" + Long.toString(lease, 16))
+        ? Bytes.wrap(Arrays.copyOf(key.shared(), bytes.lastIndexOf('/')))
+        : null;
   }
 
   public Bytes key() {
@@ -48,21 +69,14 @@ public record LockClaim(String name, long lease, long fence, LeaseTimer timer) {
   /// The key of the winner, which is the oldest key of a candidate.
   ///
   /// @param keys the keys in [#all]
-  public static @Nullable KeyValue winner(String name, List<KeyValue> keys) {
+  public static @Nullable KeyValue winner(Bytes name, List<KeyValue> keys) {
     return candidates(name, keys)
         .min(Comparator.comparingLong(KeyValue::createRevision))
         .orElse(null);
   }
 
-  /// The keys that are named after their leases. A negative id has a minus sign in keys of etcd's
-  /// clients, and none in those of some releases of raftctl.
-  private static Stream<KeyValue> candidates(String name, List<KeyValue> keys) {
-    return keys.stream()
-        .filter(it -> it.lease() != 0)
-        .filter(
-            it ->
-                it.key().equals(key(name, it.lease()))
-                    || it.key().equals(Bytes.of(name + "/" + Long.toString(it.lease(), 16))));
+  private static Stream<KeyValue> candidates(Bytes name, List<KeyValue> keys) {
+    return keys.stream().filter(it -> name.equals(nameOf(it.key(), it.lease())));
   }
 
   /// @param keys the result of a linearizable read of [#all]

@@ -2,7 +2,7 @@
 ///
 /// ```
 /// WatchCursor: where a watch resumes, and whether it has lost an event
-/// JobClaim: which worker gets a job of a queue
+/// JobSearch, JobClaim: which job of a queue is next, and which worker gets it
 /// LockClaim: when a candidate has won, and when it counts its lock as lost
 ///     -> LeaseTimer: when to renew a lease, and until when it is certain
 /// ```

@@ -25,9 +25,12 @@ final class RandomStoreRequests {
     this.known = known;
   }
 
-  /// Whether requests of the store's clients, their leases or their locks may change this key.
+  /// Whether requests of the store's clients, their leases, locks or queue may change this key.
   static boolean mayWrite(String key) {
-    return key.startsWith("s") || key.startsWith("lease ") || key.startsWith("lock");
+    return key.startsWith("s")
+        || key.startsWith("lease ")
+        || key.startsWith("lock")
+        || key.startsWith(SimulatedQueue.PREFIX);
   }
 
   private Bytes key() {

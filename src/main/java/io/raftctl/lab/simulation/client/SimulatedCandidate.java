@@ -1,9 +1,6 @@
 package io.raftctl.lab.simulation.client;
 
-import io.raftctl.client.logic.Retries;
-import io.raftctl.client.store.logic.LeaseTimer;
 import io.raftctl.client.store.logic.LockClaim;
-import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.LockHistory;
 import io.raftctl.lab.simulation.world.World;
@@ -13,24 +10,15 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /// A client that waits for a lock and holds it, as `raftctl lock` does. The production [LockClaim]
-/// and [LeaseTimer] decide. After a random time, the client frees the lock or dies. Every third
-/// candidate lets a node wait instead, as a client of etcd's `Lock` and `Campaign` does. Half of
-/// the others lose their key by force, while they wait or while they hold the lock.
+/// decides. After a random time, the client frees the lock or dies. Every third candidate lets a
+/// node wait instead, as a client of etcd's `Lock` and `Campaign` does. Half of the others lose
+/// their key by force, while they wait or while they hold the lock.
 final class SimulatedCandidate {
-  /// The interval at which a holder is compared with the log.
-  private static final Duration CHECK = Duration.ofMillis(100);
-
-  private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
-
   /// The longest life of a candidate, as a multiple of the time of its lease.
   private static final int LIFE_TTLS_MAX = 4;
 
@@ -40,15 +28,9 @@ final class SimulatedCandidate {
   private final StoreClients clients;
   private final World world;
   private final ClientProcess process;
-  private final String name;
+  private final Bytes name;
   private final LockHistory history;
-  private final long lease;
-  private final Duration ttl;
-  private final LeaseTimer timer;
-
-  private @Nullable SimulatedFeed feed;
-  private boolean isForced;
-  private boolean closed;
+  private final SimulatedHolder holder;
 
   /// @param name the name of the lock
   SimulatedCandidate(
@@ -56,23 +38,19 @@ final class SimulatedCandidate {
     this.clients = clients;
     this.world = clients.world();
     this.process = process;
-    this.name = name;
+    this.name = Bytes.of(name);
     this.history = history;
-    this.lease = world.nextSession();
-    this.ttl = SimulatedLease.ttl(process.random);
-    this.timer = new LeaseTimer(ttl, process.nanos());
+    this.holder = new SimulatedHolder(clients, process, world::isSettling);
   }
 
   void begin() {
     Duration life =
-        within(process.random.nextBoolean() ? ttl.multipliedBy(LIFE_TTLS_MAX) : SHORT_LIFE);
-    process.after(life, this::close);
-    Request.Put put = clients.leased(LockClaim.key(name, lease), lease);
-    clients.submit(
-        process,
-        new Request.LeaseGrant(lease, ttl.toSeconds()),
-        _ -> {
-          renewLater();
+        within(
+            process.random.nextBoolean() ? holder.ttl().multipliedBy(LIFE_TTLS_MAX) : SHORT_LIFE);
+    process.after(life, holder::close);
+    Request.Put put = clients.leased(LockClaim.key(name, holder.lease()), holder.lease());
+    holder.grant(
+        () -> {
           if (process.random.nextInt(3) == 0) {
             askNode(put.value(), life);
           } else {
@@ -86,9 +64,9 @@ final class SimulatedCandidate {
         process.request(
             ClientApi.ETCD,
             (services, caller) -> {
-              Candidates all = new Candidates(services.store(), caller, Bytes.of(name));
+              Candidates all = new Candidates(services.store(), caller, name);
               services.after(life, all::cancel);
-              return all.enter(lease, value)
+              return all.enter(holder.lease(), value)
                   .thenApply(Candidates.Entry::candidate)
                   .thenCompose(
                       own ->
@@ -99,98 +77,57 @@ final class SimulatedCandidate {
         process.anyNode(),
         life.plus(process.timeout),
         it -> won(it.getKey(), it.getValue()),
-        _ -> close());
+        _ -> holder.close());
   }
 
   /// Reads the keys at the revision of the victory, for the check.
   private void won(long fence, long revision) {
     world.coverage().reach(Mark.LOCK_WON_AT_NODE);
     Request.Range then = Request.Range.of(LockClaim.all(name)).at(revision);
-    LockClaim claim = new LockClaim(name, lease, fence, timer);
-    read(then, found -> hold(claim, revision, found.pairs()), this::close);
+    LockClaim claim = holder.claim(name, fence);
+    holder.read(then, found -> hold(claim, revision, found.pairs()), holder::close);
   }
 
   private Duration within(Duration time) {
     return Duration.ofNanos(process.random.nextLong(time.toNanos() + 1));
   }
 
-  private boolean isOver() {
-    return closed || world.isSettling() || timer.isLost(process.nanos());
-  }
-
-  /// Plans an action, which is dropped if the candidate has ended by then.
-  private void after(Duration delay, Runnable action) {
-    process.after(
-        delay,
-        () -> {
-          if (isOver()) {
-            close();
-          } else {
-            action.run();
-          }
-        });
-  }
-
-  private void renewLater() {
-    after(Duration.ofNanos(timer.renewAtNanos() - process.nanos()), this::renew);
-  }
-
-  private void renew() {
-    long sent = process.nanos();
-    process.callLeader(
-        Retries.Kind.READ,
-        StoreClients.renewal(process, lease),
-        state -> {
-          timer.answered(sent, state.ttlSeconds() > 0, process.nanos());
-          renewLater();
-        },
-        _ -> {
-          timer.failed(process.nanos());
-          renewLater();
-        });
-  }
-
   private void entered(long fence, Duration life) {
-    LockClaim claim = new LockClaim(name, lease, fence, timer);
-    after(Duration.ZERO, () -> readOlderKeys(claim));
+    LockClaim claim = holder.claim(name, fence);
+    holder.after(Duration.ZERO, () -> readOlderKeys(claim));
     if (process.random.nextBoolean()) {
-      after(
+      holder.after(
           within(process.random.nextBoolean() ? life : Duration.ZERO), () -> takeAway(claim.key()));
     }
   }
 
   /// Another client deletes or overwrites the key, or revokes its lease.
   private void takeAway(Bytes key) {
-    isForced = true;
+    holder.expectForce();
     Request request =
         switch (process.random.nextInt(3)) {
           case 0 -> new Request.DeleteRange(KeyRange.key(key), false);
           case 1 -> clients.leased(key, 0);
-          default -> new Request.LeaseRevoke(lease);
+          default -> new Request.LeaseRevoke(holder.lease());
         };
     clients.submit(new ClientProcess(world, process.random), request, _ -> {});
   }
 
-  private void read(Request.Range range, Consumer<Result.Range> done, Runnable failed) {
-    process.callLeader(
-        Retries.Kind.READ, clients.read(process, range, false), done, _ -> failed.run());
-  }
-
   private void readOlderKeys(LockClaim claim) {
-    Runnable again = () -> after(Duration.ZERO, () -> readOlderKeys(claim));
-    read(
+    Runnable again = () -> holder.after(Duration.ZERO, () -> readOlderKeys(claim));
+    holder.read(
         Request.Range.of(LockClaim.all(name)),
         found -> {
           switch (claim.standing(found.pairs(), process.nanos())) {
             case LockClaim.Won _ -> hold(claim, found.revision(), found.pairs());
-            case LockClaim.Lost _ -> close();
+            case LockClaim.Lost _ -> holder.close();
             case LockClaim.Behind(Bytes older) ->
-                watch(
+                holder.watch(
                     older,
                     found.revision(),
                     changes -> {
                       if (changes.stream().anyMatch(KeyValue::isDeletion)) {
-                        closeFeed();
+                        holder.closeFeed();
                         again.run();
                       }
                     },
@@ -200,71 +137,10 @@ final class SimulatedCandidate {
         again);
   }
 
-  private void watch(Bytes key, long known, Consumer<List<KeyValue>> changed, Runnable ended) {
-    if (!isOver()) {
-      feed = new SimulatedFeed(clients, process, KeyRange.key(key), known + 1, changed, ended);
-      feed.connect();
-    }
-  }
-
   /// @param keys the keys of the lock at this revision, which agree with the log
   private void hold(LockClaim claim, long revision, List<KeyValue> keys) {
     history.won(claim.key(), claim.fence(), revision, keys);
     world.coverage().reach(Mark.LOCK_WON);
-    watchKey(claim);
-    readKeyLater(claim);
-    after(Duration.ZERO, () -> checkHeld(claim, process.nanos()));
-  }
-
-  private void watchKey(LockClaim claim) {
-    Runnable again = () -> after(WATCH_PAUSE, () -> watchKey(claim));
-    readKey(claim, revision -> watch(claim.key(), revision, claim::keyChanged, again), again);
-  }
-
-  private void readKeyLater(LockClaim claim) {
-    Runnable again = () -> readKeyLater(claim);
-    after(timer.interval(), () -> readKey(claim, _ -> again.run(), again));
-  }
-
-  private void readKey(LockClaim claim, LongConsumer done, Runnable failed) {
-    read(
-        Request.Range.of(KeyRange.key(claim.key())),
-        found -> {
-          claim.keyRead(found.pairs());
-          done.accept(found.revision());
-        },
-        failed);
-  }
-
-  /// Runs as long as the holder counts the lock as its own.
-  ///
-  /// @param heldNanos the key has existed until this time at most
-  private void checkHeld(LockClaim claim, long heldNanos) {
-    KeyValue pair = clients.history().model().get(claim.key());
-    boolean isHeld = pair != null && pair.lease() == lease;
-    if (!isHeld) {
-      world.coverage().reach(Mark.LOCK_TAKEN_AWAY);
-      LockHistory.holdsWithoutKey(
-          claim.key(),
-          Duration.ofNanos(process.nanos() - heldNanos),
-          ttl,
-          isForced || world.config().has(FaultConfig.JUMPS));
-    }
-    after(CHECK, () -> checkHeld(claim, isHeld ? process.nanos() : heldNanos));
-  }
-
-  private void closeFeed() {
-    if (feed != null) {
-      feed.close();
-    }
-  }
-
-  /// Frees the lock, or leaves that to the end of the lease.
-  private void close() {
-    closeFeed();
-    if (!closed && process.random.nextBoolean()) {
-      clients.submit(process, new Request.LeaseRevoke(lease), _ -> {});
-    }
-    closed = true;
+    holder.hold(claim);
   }
 }

@@ -55,6 +55,9 @@ public final class StoreClients {
   /// requests, once all nodes agree. A watch may be at a removed node, and must first give it up.
   private static final long END_MICROS = 30_000_000;
 
+  /// The time in which a worker must finish all jobs. Its processes may be slow, or cut off.
+  private static final long DRAIN_MICROS = 300_000_000;
+
   private static final int LOCKS = 4;
   private static final int CANDIDATES = 3;
   private static final int USERS_MAX = 2;
@@ -69,6 +72,7 @@ public final class StoreClients {
   private final long seed;
   private final RandomGenerator cancellations;
   private final StoreHistory history;
+  private final SimulatedQueue queue;
   private final ShownStates shown = new ShownStates("revision");
   private final List<SimulatedWatch> watches = new ArrayList<>();
   private final SortedMap<String, LockHistory> locks = new TreeMap<>();
@@ -84,6 +88,7 @@ public final class StoreClients {
     this.seed = seed;
     this.cancellations = RandomSources.of(seed, "cancellations");
     this.history = new StoreHistory(world.safety());
+    this.queue = new SimulatedQueue(this, RandomSources.of(seed, "queue"));
   }
 
   /// Starts a client with one request. It does nothing until the cluster has revisions.
@@ -117,6 +122,7 @@ public final class StoreClients {
       case EVENTS -> readEvents(process, requests.keys());
       case HISTORY -> world.keepHistory();
       case LOCK -> compete("lock" + random.nextInt(LOCKS), random);
+      case JOBS -> queue.addBatch(process);
     }
   }
 
@@ -174,6 +180,11 @@ public final class StoreClients {
   ///
   /// @param done not called if the write fails
   void submit(ClientProcess process, Request request, Consumer<Result> done) {
+    submit(process, request, done, () -> {});
+  }
+
+  /// @param failed called if the store refuses the write, or if the time is over
+  void submit(ClientProcess process, Request request, Consumer<Result> done, Runnable failed) {
     ClientSession session = process.session();
     RequestId id = session.next();
     long floor = answered;
@@ -184,12 +195,15 @@ public final class StoreClients {
         submission(process, header, RequestFormat.encode(request)),
         reply -> {
           session.settle(id);
-          written(request, reply, floor, done);
+          if (!written(request, reply, floor, done)) {
+            failed.run();
+          }
         },
         problem -> {
           if (session.giveUp(id, problem) instanceof Outcome.NotApplied) {
             history().refused(request);
           }
+          failed.run();
         });
   }
 
@@ -203,11 +217,15 @@ public final class StoreClients {
                 done -> services.commands().submit(caller, header.get(), command, done)));
   }
 
-  /// Checks the reply to a write. `done` is not called if the store has refused the write.
-  void written(Request request, Reply reply, long floor, Consumer<Result> done) {
+  /// Checks the reply to a write.
+  ///
+  /// @return false if the store has refused the write. `done` is not called then
+  boolean written(Request request, Reply reply, long floor, Consumer<Result> done) {
     try {
       done.accept(written(request, Result.of(reply), floor));
+      return true;
     } catch (StoreException refusal) { // The history checks whether it was justified.
+      return false;
     }
   }
 
@@ -388,12 +406,15 @@ public final class StoreClients {
     }
   }
 
-  /// Checks a cluster that agrees under a leader: watches report everything, the budgets return to
-  /// zero, and leases end.
+  /// Checks a cluster that agrees under a leader: all jobs succeed, watches report everything, the
+  /// budgets return to zero, and leases end.
   public void checkAtEnd() {
     if (!world.isStoreUsed()) {
       return;
     }
+    queue.drain();
+    awaitNone(queue::waiting, DRAIN_MICROS, "queue: a reliable worker does not finish %s");
+    queue.checkAllSucceeded();
     long newest = history().model().revision();
     watches.forEach(SimulatedWatch::resume);
     awaitNone(() -> closeComplete(newest), END_MICROS, "watch: events are missing for %s");

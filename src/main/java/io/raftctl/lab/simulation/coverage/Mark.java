@@ -126,6 +126,9 @@ public enum Mark {
   EVENTS_READ,
   /// The key of a lock is gone, and its holder has not noticed that yet.
   LOCK_TAKEN_AWAY,
+  JOB_SUCCEEDED,
+  /// A job starts again, after its worker has failed, died or lost its lock.
+  JOB_RETRIED,
   /// A user sends requests after the loss of the permission.
   USER_REVOKED,
   /// The revocation of an access token is acknowledged.

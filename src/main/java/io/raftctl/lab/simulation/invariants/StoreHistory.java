@@ -179,9 +179,16 @@ public final class StoreHistory {
   /// Checks the result of a read. Call [#advance] first.
   public void checkRead(Request.Range range, Result.Range result) {
     long at = range.revision() <= 0 ? result.revision() : range.revision();
-    List<KeyValue> expected = model.at(at, range.keys());
+    List<KeyValue> all = model.at(at, range.keys());
+    List<KeyValue> expected =
+        all.stream()
+            .limit(range.limit() > 0 ? range.limit() : all.size())
+            .map(pair -> range.keysOnly() ? pair.withoutValue() : pair)
+            .toList();
     Violation.unless(
-        at <= result.revision() && result.pairs().equals(expected),
+        at <= result.revision()
+            && result.pairs().equals(expected)
+            && result.more() == (expected.size() < all.size()),
         "store: a read at revision %d (newest: %d) returned %s instead of %s",
         at,
         result.revision(),

@@ -165,7 +165,11 @@ public final class StoreModel {
       case Request.Put put -> {
         require(put.lease() == 0 || leases.contains(put.lease()), Code.LEASE_NOT_FOUND);
         KeyValue old = get(put.key());
-        set(put.key(), put.value(), put.lease());
+        require(old != null || !(put.ignoreValue() || put.ignoreLease()), Code.KEY_NOT_FOUND);
+        set(
+            put.key(),
+            old != null && put.ignoreValue() ? old.value() : put.value(),
+            old != null && put.ignoreLease() ? old.lease() : put.lease());
         yield new Result.Put(now(), put.previous() ? old : null);
       }
       case Request.DeleteRange delete -> {

@@ -21,14 +21,14 @@ public final class CompetingWorkers {
 
   public void check() {
     var _ = store.put(0);
-    JobClaim claim = new JobClaim(Objects.requireNonNull(store.get(JOB)));
-    var _ = store.execute(claim.request());
+    JobClaim claim = JobClaim.of(Objects.requireNonNull(store.get(JOB)));
+    var _ = store.execute(claim.delete());
     Violation.unless(store.get(JOB) == null, "queue: a claimed job is still there");
 
     var _ = store.put(0);
     store.failOver();
     Violation.unless(
-        !((Result.Txn) store.execute(claim.request())).succeeded(),
+        !((Result.Txn) store.execute(claim.delete())).succeeded(),
         "queue: two workers get one job");
     store.requireAgreement();
   }

@@ -23,6 +23,8 @@ public enum StoreRequest implements Named {
   /// Lets three clients ask for a lock. Another client may delete their keys or revoke their
   /// leases.
   LOCK,
+  /// Adds jobs to a queue, and starts workers that may fail or die.
+  JOBS,
 
   /// Turns Auth on, lets a user write, revokes the permission, and lets the user try all nodes.
   USER,

@@ -25,8 +25,8 @@ class LockClaimTest {
             pair("a/last", 4, 0x4f),
             pair("a/5f", 6, 0x5f),
             winner);
-    assertThat(LockClaim.winner("a", keys)).isEqualTo(winner);
-    assertThat(LockClaim.winner("a", keys.subList(0, 4))).isNull();
+    assertThat(LockClaim.winner(Bytes.of("a"), keys)).isEqualTo(winner);
+    assertThat(LockClaim.winner(Bytes.of("a"), keys.subList(0, 4))).isNull();
   }
 
   /// Clients of etcd write the first form.
@@ -34,6 +34,6 @@ class LockClaimTest {
   @ValueSource(strings = {"a/-2", "a/fffffffffffffffe"})
   void negativeLeaseIsKnownInBothForms(String key) {
     KeyValue winner = pair(key, 1, -2);
-    assertThat(LockClaim.winner("a", List.of(winner))).isEqualTo(winner);
+    assertThat(LockClaim.winner(Bytes.of("a"), List.of(winner))).isEqualTo(winner);
   }
 }

@@ -1,0 +1,109 @@
+package io.raftctl.cli.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.NodeProcesses;
+import io.raftctl.testing.Soak;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The manual's loop on several workers, while they and the leaders are killed.
+@EnabledOnOs(OS.LINUX)
+@EndToEnd
+@Soak
+class QueueEndToEndTest {
+  private static final int JOBS = 1000;
+  private static final int WORKERS = 6;
+  private static final int JOBS_PER_KILL = 25;
+  private static final int JOBS_PER_FAILOVER = 100;
+
+  /// Each tenth job fails at its first attempt. The file lock shows two runs at the same time.
+  private static final String WORK =
+      """
+      job=$(cat)
+      exec 9>"locks/$job"
+      flock -n 9 || echo "$job" >>overlaps
+      sleep 0.1
+      case $job.$RAFTCTL_JOB_ATTEMPT in *0.1) exit 1 ;; esac
+      echo "$job" >>done
+      """;
+
+  private static final String LOOP =
+      "while :; do $RAFTCTL get jobs/ --prefix --take --wait 1d -- sh work || sleep 1; done";
+
+  @TempDir private Path folder;
+  private NodeProcesses shell;
+  private final List<Process> workers = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    workers.forEach(QueueEndToEndTest::kill);
+    shell.killAll();
+  }
+
+  private static void kill(Process worker) {
+    List<ProcessHandle> children = worker.children().toList();
+    worker.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private Process startWorker() throws IOException {
+    return shell.script(LOOP).inOwnSession().start(folder.resolve("out"), folder.resolve("err"));
+  }
+
+  private long done() throws IOException {
+    return Files.readAllLines(folder.resolve("done")).stream().distinct().count();
+  }
+
+  @Test
+  void allJobsSucceedWhileWorkersAndLeadersAreKilled() throws Exception {
+    List<String> addresses = FreePorts.addresses(3);
+    shell = new NodeProcesses(folder, addresses);
+    List<Process> nodes = new ArrayList<>();
+    for (int id = 1; id <= addresses.size(); id++) {
+      nodes.add(shell.startMember(id, addresses, "d" + id));
+    }
+    Files.writeString(folder.resolve("work"), WORK);
+    Files.createFile(folder.resolve("done"));
+    Files.createDirectory(folder.resolve("locks"));
+    shell
+        .submit(
+            IntStream.range(0, JOBS)
+                .mapToObj("put jobs/%1$04d %1$d\n"::formatted)
+                .collect(Collectors.joining()))
+        .assertExit(0);
+    for (int i = 0; i < WORKERS; i++) {
+      workers.add(startWorker());
+    }
+
+    for (int count = JOBS_PER_KILL; count <= JOBS; count += JOBS_PER_KILL) {
+      int wanted = count;
+      Await.until(wanted + " jobs have succeeded", () -> done() >= wanted);
+      kill(workers.removeFirst());
+      workers.add(startWorker());
+      if (count % JOBS_PER_FAILOVER == 0) {
+        int leader = Integer.parseInt(shell.awaitLeader());
+        nodes.get(leader - 1).destroyForcibly().waitFor();
+        nodes.set(leader - 1, shell.startMember(leader, addresses, "d" + leader));
+      }
+    }
+
+    Await.until(
+        "the queue is empty",
+        () -> shell.run("du", "jobs/", "-o", "json").out().contains("\"count\":0"));
+    assertThat(folder.resolve("overlaps")).doesNotExist();
+  }
+}

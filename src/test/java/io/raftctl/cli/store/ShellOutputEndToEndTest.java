@@ -1,0 +1,77 @@
+package io.raftctl.cli.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NodeProcesses;
+import io.raftctl.testing.ProcessRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands with real terminals, pipes and signals.
+@EnabledOnOs(OS.LINUX)
+@EndToEnd
+@LongRun
+class ShellOutputEndToEndTest {
+  @TempDir private static Path folder;
+  private static OneNodeStore store;
+  private static NodeProcesses shell;
+
+  @BeforeAll
+  static void start() throws Exception {
+    store = new OneNodeStore(folder);
+    shell = new NodeProcesses(folder, List.of(store.address().toString()));
+  }
+
+  @AfterAll
+  static void stop() {
+    store.close();
+  }
+
+  @Test
+  void terminalGetsEscapesAndAPipeTheExactBytes() throws Exception {
+    shell.run("put", "t/\033[2J", "\u009b1m").assertExit(0);
+    String commands = "$RAFTCTL du t/; $RAFTCTL keys t/; $RAFTCTL get t/ --prefix";
+
+    ProcessRun terminal = shell.script("script -qec '" + commands + "' /dev/null").run();
+
+    assertThat(terminal.out())
+        .doesNotContain("\033", "\u009b")
+        .containsSubsequence("t/\\u001b[2J", "t/\\u001b[2J", "t/\\u001b[2J", "\\u009b1m");
+    assertThat(shell.script("$RAFTCTL get t/ --prefix").run().out())
+        .isEqualTo("\"t/\033[2J\" \u009b1m\n");
+  }
+
+  @Test
+  void waitingTakeEndsWithItsReader() throws Exception {
+    ProcessRun run =
+        shell.script("{ $RAFTCTL get w/ --prefix --take --wait 1d; echo $? >&2; } | true").run();
+
+    assertThat(run.err()).contains("nothing was taken").endsWith("\n6\n");
+  }
+
+  @Test
+  void jobStaysIfItsCommandAnswersASignalWithSuccess() throws Exception {
+    shell.run("put", "s/1", "job").assertExit(0);
+    String job = "trap 'exit 0' TERM; touch runs; sleep 600 & wait";
+    Process worker =
+        shell
+            .command("get", "s/", "--prefix", "--take", "--", "sh", "-c", job)
+            .start(folder.resolve("out"), folder.resolve("err"));
+    Await.until("the job runs", () -> Files.exists(folder.resolve("runs")));
+
+    worker.destroy();
+
+    assertThat(worker.waitFor()).isEqualTo(143);
+    shell.assertOk("s/1 job\n", "get", "s/", "--prefix");
+  }
+}
