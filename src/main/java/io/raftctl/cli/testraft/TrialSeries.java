@@ -96,9 +96,9 @@ final class TrialSeries {
                 .formatted(outcome.stage().word(), skipReason(trial, outcome.stage())));
       }
       outcome.omitted().forEach(title -> addGap(outcome.stage(), title + " (it needs more nodes)"));
-      outcome.missed().keySet().forEach(title -> notChecked.add(title + " (not reached)"));
+      outcome.missed().keySet().forEach(title -> addGap(outcome.stage(), title + " (not reached)"));
       if (!outcome.missed().isEmpty() && required.contains(COURSE)) {
-        lowerTo(Trial.Result.UNDECIDED); // Otherwise a stage passes without the course's limits.
+        lowerTo(Trial.Result.UNDECIDED); // A stage may pass without a limit of the course.
       }
     }
     notChecked.addAll(trial.uncheckedRules().all());

@@ -24,6 +24,7 @@ final class ElectionMoves {
   private final Schedule schedule;
   private final TestedCluster cluster;
   private final Network network;
+  private long nextTerm;
 
   ElectionMoves(Schedule schedule, TestedCluster cluster, Network network) {
     this.schedule = schedule;
@@ -87,6 +88,9 @@ final class ElectionMoves {
       schedule.release(grants);
       heldFollowers = List.of(); // Nodes grant pre-votes only without heartbeats.
     }
+    MessageMatcher first = VOTE.from(nodes.getFirst()).and(it -> it.term() > schedule.term());
+    String missing = nodes.getFirst() + " did not ask for votes";
+    nextTerm = schedule.expect(first, schedule.startMicros(), heldFollowers, missing).term();
     for (String each : nodes) {
       schedule.expect(
           requestsOf(each), schedule.startMicros(), heldFollowers, each + " did not ask for votes");
@@ -95,8 +99,13 @@ final class ElectionMoves {
         schedule.startMicros(), VOTE.and(packet -> nodes.contains(packet.from())));
   }
 
+  /// The term of the last [#candidates]. A program may skip terms.
+  long nextTerm() {
+    return nextTerm;
+  }
+
   MessageMatcher requestsOf(String candidate) {
-    return VOTE.from(candidate).inTerm(schedule.term() + 1);
+    return VOTE.from(candidate).inTerm(nextTerm);
   }
 
   /// Delivers the requests of a candidate until one of these voters grants its vote. A node may

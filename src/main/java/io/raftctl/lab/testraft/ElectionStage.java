@@ -45,7 +45,8 @@ final class ElectionStage extends Schedule {
         new Situation("the results of GetState", 3, knowsVotes, new CourseLimits(this)::getState)
             .needing(Feature.LAB),
         new Situation("the number of heartbeats", 3, knowsVotes, new CourseLimits(this)::heartbeats)
-            .forCourseLimit());
+            .needing(Feature.LAB)
+            .warning());
   }
 
   /// Leaves the network alone. A busy machine may cause an election, but not many in a row.
@@ -97,11 +98,11 @@ final class ElectionStage extends Schedule {
     List<String> voters = allBut(rivals.toArray(String[]::new));
     release(
         MessageMatcher.between(winner, voters).but(CAMPAIGN.to(winner)).but(APPEND.inTerm(term())));
-    MessageMatcher heartbeats = APPEND.from(winner).to(loser).inTerm(term() + 1);
+    MessageMatcher heartbeats = APPEND.from(winner).to(loser).inTerm(elections.nextTerm());
     boolean hasWon = network.await(cluster.timeoutMicros(), () -> !sent(heartbeats).isEmpty());
     release(heartbeats);
     awaitHandling();
-    boolean isInTerm = network.judge().term(loser) == term() + 1;
+    boolean isInTerm = network.judge().term(loser) == elections.nextTerm();
     // Voters that stay loyal to their old leader for a while never allow this election.
     require((hasWon && isInTerm) || ++electionsMissed >= ELECTION_ATTEMPTS, "no candidate won");
     repeat(elections.requestsOf(rivals.getFirst()).to(loser));

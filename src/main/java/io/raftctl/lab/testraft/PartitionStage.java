@@ -19,6 +19,7 @@ import io.raftctl.lab.testraft.wire.Step;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Situations in which logs and leaders differ (§5.4, §8).
 final class PartitionStage extends Schedule {
@@ -59,10 +60,12 @@ final class PartitionStage extends Schedule {
         new Situation("a candidate that lacks one entry", 3, knowsLogs, this::slightlyOlderLog),
         new Situation("Figure 8", 3, knowsLogs, this::figure8),
         new Situation(
-            "a candidate that is refused again and again", 5, knowsLogs, this::refusedCandidate),
+                "a candidate that is refused again and again", 5, knowsLogs, this::refusedCandidate)
+            .warning(),
         new Situation(
                 "the repair of many entries", 3, knowsLogs, new CourseLimits(this)::longRepair)
-            .forCourseLimit(),
+            .needing(Feature.LAB)
+            .warning(),
         new Situation("random partitions", 2, true, clients::randomPartitions));
   }
 
@@ -96,16 +99,15 @@ final class PartitionStage extends Schedule {
     clients.write(leader(), 1);
     MessageMatcher asks = VOTE.from(follower());
     List<String> voters = allBut(leader(), follower());
+    Supplier<List<Long>> terms =
+        () -> sent(asks).stream().map(Packet::term).filter(it -> it > term()).distinct().toList();
     require(
-        await(
-            voters,
-            REFUSED_TERMS * stepTimeoutMicros,
-            () -> !sent(asks.inTerm(term() + REFUSED_TERMS)).isEmpty()),
+        await(voters, REFUSED_TERMS * stepTimeoutMicros, () -> terms.get().size() >= REFUSED_TERMS),
         follower() + " did not campaign again");
     network.allowOnly(NONE);
     long since = network.now();
-    for (int later = 1; later <= REFUSED_TERMS; later++) {
-      repeat(asks.inTerm(term() + later));
+    for (long later : terms.get().subList(0, REFUSED_TERMS)) {
+      repeat(asks.inTerm(later));
       if (network.await(
           cluster.timeoutMicros() / 3,
           () -> !Collections.disjoint(voters, network.senders(since, VOTE)))) {

@@ -29,7 +29,8 @@ final class ReplicationStage extends Schedule {
         new Situation("a pause before applyCh", 1, true, this::pausedApply).needing(Feature.LAB),
         new Situation(
                 "the number of messages and bytes", 2, knowsLogs, new CourseLimits(this)::traffic)
-            .forCourseLimit());
+            .needing(Feature.LAB)
+            .warning());
   }
 
   /// Clients write, compare and read without any fault, first at the leader and then at all nodes.

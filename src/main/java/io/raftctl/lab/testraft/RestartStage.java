@@ -57,7 +57,8 @@ final class RestartStage extends Schedule {
   private void afterLaterVote() {
     List<String> rivals = elections.candidates(2);
     MessageMatcher heartbeats = MessageMatcher.APPEND.from(leader()).to(rivals.getFirst());
-    MessageMatcher refusal = ALL.from(rivals.getFirst()).answering(heartbeats).inTerm(term() + 1);
+    MessageMatcher refusal =
+        ALL.from(rivals.getFirst()).answering(heartbeats).inTerm(elections.nextTerm());
     network.allowOnly(refusal);
     network.last(heartbeats).ifPresent(network::deliver);
     network.await(cluster.heartbeatMicros(), () -> !sent(refusal).isEmpty());
@@ -85,7 +86,8 @@ final class RestartStage extends Schedule {
     release(asks.or(MessageMatcher.REPLY.answering(asks)));
     boolean hasWon =
         network.await(
-            cluster.timeoutMicros(), () -> winner.equals(network.judge().leaders().of(term() + 1)));
+            cluster.timeoutMicros(),
+            () -> winner.equals(network.judge().leaders().of(elections.nextTerm())));
     // Voters that stay loyal to their old leader for a while never allow this election.
     require(hasWon || ++electionsMissed >= ELECTION_ATTEMPTS, "no candidate won");
     network.allowOnly(NONE);

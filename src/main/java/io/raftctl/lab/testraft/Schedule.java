@@ -28,7 +28,7 @@ abstract class Schedule {
   /// @param nodesMin a smaller cluster cannot get into this situation
   /// @param isPossible whether the messages that its steps need are recognized
   /// @param needs a program without these features is not tested in this situation
-  /// @param onlyWarns whether it tests a limit of the course, and no rule
+  /// @param onlyWarns whether its findings are warnings, so that a run can pass without it
   record Situation(
       String title,
       int nodesMin,
@@ -41,11 +41,11 @@ abstract class Schedule {
     }
 
     Situation needing(Feature feature) {
-      return new Situation(title, nodesMin, isPossible, steps, List.of(feature), false);
+      return new Situation(title, nodesMin, isPossible, steps, List.of(feature), onlyWarns);
     }
 
-    Situation forCourseLimit() {
-      return new Situation(title, nodesMin, isPossible, steps, List.of(Feature.LAB), true);
+    Situation warning() {
+      return new Situation(title, nodesMin, isPossible, steps, needs, true);
     }
 
     /// Whether it concerns this kind of program.

@@ -410,7 +410,7 @@ class LockCommandTest {
             () -> {
               var holder =
                   start(() -> lock("d", "--ttl", "2s", "--", "sh", "-c", "touch d; sleep 60"));
-              awaitFile("d");
+              Await.until("the command runs", () -> Files.exists(other.resolve("d")));
               return holder;
             });
     assertThat(run.get()).isEqualTo(new End(123, "raftctl: the lock 'd' was lost\n"));

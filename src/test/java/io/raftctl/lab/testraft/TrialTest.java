@@ -159,6 +159,14 @@ class TrialTest {
   }
 
   @Test
+  void programThatCampaignsInEverySecondTermReachesAllSituations() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Kind.LAB, Trait.SKIPS_TERMS), 5, 300, 1);
+
+    assertThat(trial.outcomes())
+        .allMatch(it -> it.result() == Result.PASS && it.missed().isEmpty());
+  }
+
+  @Test
   void labWithTimeoutsOfUpToTwoSecondsPassesWithinThreeMinutes() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.LAB, Trait.QUICK_REJECTION), 5, 1_000, 1);
 

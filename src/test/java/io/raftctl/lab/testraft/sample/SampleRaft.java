@@ -223,7 +223,7 @@ final class SampleRaft {
     role = isPreVote ? NodeRole.PRE_CANDIDATE : NodeRole.CANDIDATE;
     leader = "";
     if (!isPreVote) {
-      term++;
+      term += has(Trait.SKIPS_TERMS) ? 2 : 1;
       votedFor = has(Bug.NO_OWN_VOTE) ? "" : id;
       resetTimer();
     }

@@ -50,5 +50,8 @@ public enum Trait {
   OWN_FIELDS,
 
   /// All names are written backwards, so that nothing is recognized.
-  OWN_NAMES
+  OWN_NAMES,
+
+  /// A candidate raises its term by two.
+  SKIPS_TERMS
 }
