@@ -86,6 +86,7 @@ class InheritanceEndToEndTest {
   static void start() throws Exception {
     store = new OneNodeStore(data);
     store.shell().run("put", "k", "v", "--if-absent");
+    store.shell().run("put", "jobs/1", "v");
   }
 
   @AfterAll
@@ -101,6 +102,7 @@ class InheritanceEndToEndTest {
       value = {
         "lock a --; open; " + OF_LOCKS,
         "elect b --; closed; " + OF_LOCKS,
+        "get jobs/ --prefix --take --; open; " + OF_LOCKS + "|RAFTCTL_JOB_.*|file 0:.*",
         "watch k --from 2 --; open; RAFTCTL_(COMMAND|WATCH_.*)=.*|file 0:.*",
         "with-cluster -n 1 --; open;"
             + " (RAFTCTL_(COMMAND|CLUSTER_DIR|ENDPOINTS)|ETCDCTL_(ENDPOINTS|API))=.*",

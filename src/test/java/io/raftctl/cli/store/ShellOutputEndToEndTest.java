@@ -7,9 +7,13 @@ import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -57,6 +61,29 @@ class ShellOutputEndToEndTest {
         shell.script("{ $RAFTCTL get w/ --prefix --take --wait 1d; echo $? >&2; } | true").run();
 
     assertThat(run.err()).contains("nothing was taken").endsWith("\n6\n");
+  }
+
+  /// A node ends a reply of which its client takes nothing for 30 seconds.
+  @Test
+  @Soak
+  void exportAndSnapshotOutlastAReaderThatPauses() throws Exception {
+    String keys =
+        IntStream.range(0, 2000)
+            .mapToObj(key -> "K" + key + "=" + "v".repeat(10_000) + "\n")
+            .collect(Collectors.joining());
+    assertThat(store.shell.reading(keys).run("import", "--prefix", "big/").err()).isEmpty();
+
+    ProcessRun run =
+        shell
+            .script(
+                """
+                $RAFTCTL snapshot save - | { sleep 70; cat >/dev/null; } &
+                $RAFTCTL export big/ | { sleep 70; wc -l; }
+                wait
+                """)
+            .run(Duration.ofMinutes(5));
+
+    assertThat(run).isEqualTo(new ProcessRun(0, "2000\n", ""));
   }
 
   @Test
