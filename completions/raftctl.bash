@@ -902,9 +902,8 @@ function _picocli_raftctl_get() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix' '--keys-only' '--raw' '--take'"
-  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--ttl' '--on-lost' '--grace' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--ttl' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
-  local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
   type compopt &>/dev/null && compopt +o default
@@ -928,14 +927,6 @@ function _picocli_raftctl_get() {
       return
       ;;
     '--ttl')
-      return
-      ;;
-    '--on-lost')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${ACTION_option_args[@]}" ) )
-      return $?
-      ;;
-    '--grace')
       return
       ;;
     '--consistency')

@@ -46,8 +46,8 @@ public final class ClientOptions {
         syntax.repeated(
             "-e,--endpoints",
             "HOST:PORT",
-            "Nodes of the cluster, separated by commas (default: $RAFTCTL_ENDPOINTS, else the"
-                + " nodes in cluster.json, here or in a parent directory, else 127.0.0.1:8080).");
+            "Nodes, separated by commas (default: $RAFTCTL_ENDPOINTS, else those in cluster.json"
+                + " here or in a parent folder, else 127.0.0.1:8080).");
     timeout =
         syntax.duration(
             "--timeout",

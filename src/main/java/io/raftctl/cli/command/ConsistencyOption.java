@@ -11,9 +11,8 @@ public final class ConsistencyOption {
 
   public ConsistencyOption(Syntax syntax) {
     String description =
-        "linearizable: a majority confirms the read; lease: the leader answers alone and relies on"
-            + " its clock; stale: any node answers, however old its state is (default:"
-            + " linearizable).";
+        "linearizable: a majority confirms the read (default); lease: only the leader, by its"
+            + " clock; stale: any node, however old its state is.";
     option = syntax.parsed("--consistency", "HOW", WORDS, description, ConsistencyOption::parse);
   }
 

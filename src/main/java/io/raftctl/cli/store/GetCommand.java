@@ -38,7 +38,8 @@ public final class GetCommand extends Subcommand {
   private final IntConsumer exit;
   private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final OptionSpec prefix =
-      syntax.flag("--prefix", "Print all keys that start with K, each with its value on a line.");
+      syntax.flag(
+          "--prefix", "Print all keys that start with K and their values, quoted if needed.");
   private final OptionSpec revision =
       StoreOptions.number(
           syntax, "--revision", "Read the keys as of this revision (0: the newest).");
@@ -69,11 +70,7 @@ public final class GetCommand extends Subcommand {
     Print the value of a key.
 
     Exit code 1: the key does not exist, or the revision was compacted.
-    With --prefix, keys and values are quoted as in commands if they contain spaces.
-
-    With --prefix --take -- CMD, the keys are a queue of jobs. CMD reads one job from its
-    standard input, and the job is deleted only if CMD succeeds. Otherwise it runs again,
-    so each job runs at least once. The exit code is that of CMD, or 123 as for lock.
+    CMD stands after --, and reads the job from standard input. get exits with its code.
 
     Examples:
       raftctl get greeting
@@ -82,8 +79,7 @@ public final class GetCommand extends Subcommand {
       raftctl get greeting --revision 0 -o json   # and its revision
       raftctl get user/ --prefix --limit 10
       raftctl get greeting --wait 1m
-      raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take
-      raftctl put jobs/2 crop && raftctl get jobs/ --prefix --take -- cat
+      raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take -- cat
     """;
   }
 

@@ -13,37 +13,32 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The command and the options of `get --take -- CMD`, which runs a job under its lock.
+/// The command and the option of `get --take -- CMD`, which runs a job under its lock.
 final class JobWorker {
   private final ChildCommand command;
   private final OptionSpec ttl;
-  private final OptionSpec onLost;
-  private final OptionSpec grace;
 
   JobWorker(Syntax syntax) {
     command =
         new ChildCommand(
-            syntax, 1, "With --prefix --take: the command that runs the job, after --.");
+            syntax, 1, "With --prefix --take: run a job; delete it only if CMD succeeds.");
     ttl =
         syntax.duration(
             "--ttl",
-            "The job is free again after this time if CMD fails or this host dies (default: 10s).",
+            "Free the job after this time if CMD fails or dies (default: 10s).",
             Durations::parseTtl);
-    onLost = OnLost.option(syntax, "job's lock");
-    grace = GuardedCommand.graceOption(syntax);
   }
 
   /// The command with its arguments; empty without one.
   ///
-  /// @throws ClusterException if its options are given without it
+  /// @throws ClusterException if `--ttl` is given without it
   List<String> words() {
     List<String> words = command.words();
-    if (words.isEmpty() && Stream.of(ttl, onLost, grace).anyMatch(it -> it.getValue() != null)) {
+    if (words.isEmpty() && ttl.getValue() != null) {
       throw ClusterException.usage(
-          "--ttl, --on-lost and --grace need a command",
+          "--ttl needs a command",
           "put it after --; 'raftctl ttl K' shows how long a key has left");
     }
     return words;
@@ -59,18 +54,16 @@ final class JobWorker {
   int run(List<String> words, WorkQueue.HeldJob job, WorkQueue queue, Report report)
       throws InterruptedException {
     KeyValue pair = job.pair();
-    OnLost action = OnLost.of(onLost);
     String warning = "the lock of the job '" + pair.key() + "' was lost";
     try (GuardedCommand guarded =
-        new GuardedCommand(job.lock(), action, Options.valueOr(grace, CommandRun.GRACE))) {
+        new GuardedCommand(job.lock(), OnLost.KILLING, CommandRun.GRACE)) {
       GuardedCommand.End end = guarded.run(words, variables(pair), pair.value(), warning, report);
-      // A command may react to a signal with exit code 0, although it has not done its work.
-      if (end.lost() && !action.ignores()) {
+      if (end.lost()) {
         return GuardedCommand.LOST;
       }
       if (end.exitCode() != 0) {
         guarded.abandon(); // The rest of the lease is the pause before the next attempt.
-      } else if (!guarded.command.wasInterrupted()) {
+      } else if (!guarded.command.wasInterrupted()) { // A trap may exit with 0 without the work.
         queue.finish(job);
       }
       return end.exitCode();

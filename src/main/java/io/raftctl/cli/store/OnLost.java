@@ -12,6 +12,8 @@ import picocli.CommandLine.Model.OptionSpec;
 /// @param kills whether the command and all that it has started are killed
 /// @param signal a signal for the command alone; null for none
 record OnLost(boolean kills, @Nullable Signal signal) {
+  static final OnLost KILLING = new OnLost(true, null);
+
   private static final String KILL = "kill";
   private static final String IGNORE = "ignore";
   private static final String SIGNAL = "signal:";
@@ -29,7 +31,7 @@ record OnLost(boolean kills, @Nullable Signal signal) {
   }
 
   static OnLost of(OptionSpec option) {
-    return Options.valueOr(option, parse(KILL));
+    return Options.valueOr(option, KILLING);
   }
 
   private static OnLost parse(String text) {
