@@ -13,6 +13,7 @@ import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.members.Configuration;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -101,6 +102,8 @@ final class FinalAgreement {
           .read(
               "get k0".getBytes(StandardCharsets.UTF_8),
               Consistency.LINEARIZABLE,
+              // It may wait for the ReadIndex of an earlier read, and then needs its own.
+              Duration.ofNanos(1_000 * HOLD_MICROS),
               outcome -> {
                 if (outcome instanceof Answer.Done) {
                   answered.add(member);

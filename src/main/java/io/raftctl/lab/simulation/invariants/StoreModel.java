@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// A simple model of the store's requests. From the first revision on, it keeps every version of
 /// every key, even after a compaction.
 ///
-/// It knows the requests that simulated clients send. Those have no inner transactions, compare
-/// single keys, and attach no lease within a transaction.
+/// It knows the requests that simulated clients send. Those have no inner transactions, and compare
+/// single keys.
 public final class StoreModel {
   /// The estimated memory of an event without the previous key and value.
   private static final long EVENT_BYTES = 512;
@@ -181,7 +181,12 @@ public final class StoreModel {
       case Request.Txn txn -> {
         boolean succeeded = txn.compares().stream().allMatch(this::holds);
         List<Result> results = new ArrayList<>();
-        for (Request.Operation each : succeeded ? txn.success() : txn.failure()) {
+        List<Request.Operation> branch = succeeded ? txn.success() : txn.failure();
+        // A refused transaction changes nothing.
+        require(
+            branch.stream().allMatch(it -> leases.containsAll(it.attachedLeases())),
+            Code.LEASE_NOT_FOUND);
+        for (Request.Operation each : branch) {
           results.add(run(each));
         }
         yield new Result.Txn(now(), succeeded, results);

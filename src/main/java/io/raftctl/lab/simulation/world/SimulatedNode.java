@@ -552,7 +552,12 @@ public final class SimulatedNode {
   }
 
   public void read(byte[] query, Consistency wanted, Consumer<Answer> done) {
-    take(done, alive -> alive.services().commands().read(CLIENT, query, wanted, () -> {}, done));
+    read(query, wanted, CLIENT.timeout(), done);
+  }
+
+  public void read(byte[] query, Consistency wanted, Duration limit, Consumer<Answer> done) {
+    Caller client = CLIENT.withTimeout(limit);
+    take(done, alive -> alive.services().commands().read(client, query, wanted, () -> {}, done));
   }
 
   /// Requests a change of members.
