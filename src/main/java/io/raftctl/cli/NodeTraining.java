@@ -76,7 +76,7 @@ final class NodeTraining {
       String endpoint = String.valueOf(first.address());
       try (NodeServer _ = start(second)) {
         TypicalCommands.run(TypicalCommands.quiet(endpoint, data));
-        Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
+        Endpoints both = Endpoints.parse(endpoint + "," + second.network().listen(), "training");
         putUnderLoad(both, false, 0, VALUE_BYTES, requestsForBlocks);
         putUnderLoad(both, true, 0, VALUE_BYTES, requests);
         putUnderLoad(
@@ -196,20 +196,20 @@ final class NodeTraining {
     return new NodeSettings(
         "train",
         id(index),
-        new Address(Ports.HOST, ports.client(index)),
-        new Address(Ports.HOST, ports.http(index)),
-        peers,
-        List.of(),
+        new NodeSettings.Network(
+            new Address(Ports.HOST, ports.client(index)),
+            new Address(Ports.HOST, ports.http(index)),
+            peers,
+            List.of(),
+            tls),
+        new NodeSettings.Timing(
+            Duration.ofMillis(NodeTimes.ELECTION_MILLIS),
+            Duration.ofMillis(NodeTimes.HEARTBEAT_MILLIS),
+            Duration.ZERO),
+        new NodeSettings.Experiments(false, true, false),
         data.resolve("node-" + index),
-        Duration.ofMillis(NodeTimes.ELECTION_MILLIS),
-        Duration.ofMillis(NodeTimes.HEARTBEAT_MILLIS),
-        Duration.ZERO,
-        false,
-        true,
-        false,
         snapshotBytes,
         data.resolve("ready-" + index),
-        tls,
         EtcdSettings.ofNode(HISTORY_BYTES, false),
         false);
   }

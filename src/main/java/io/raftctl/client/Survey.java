@@ -8,12 +8,12 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
-import io.raftctl.api.health.ClusterHealth;
-import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.logic.Failure;
 import io.raftctl.client.logic.LeaderSearch;
+import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -196,7 +196,7 @@ final class Survey<T> implements AutoCloseable {
         ClusterStatus status = reply == null ? null : reply.value;
         if (status != null
             && isConclusive(status)
-            && status.reports().stream().anyMatch(it -> it.details().formats() != null)) {
+            && status.reports().stream().anyMatch(it -> it.details().formats().newest() != null)) {
           return status;
         }
         best = status != null && (best == null || isBetter(status, best)) ? status : best;

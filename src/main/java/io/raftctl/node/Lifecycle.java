@@ -85,7 +85,7 @@ public record Lifecycle(State state, State reached) {
   Lifecycle loaded(NodeStatus first, NodeIdentity own) {
     boolean isRestored = !own.cluster().isFounded() && !own.cluster().isEmpty();
     // The entry that records the directory may be among the corrupt ones.
-    boolean hasOwnData = own.isRecorded() || isRestored || first.damage().any();
+    boolean hasOwnData = own.isRecorded() || isRestored || first.obstacles().damage().any();
     return advance(hasOwnData ? State.CATCHING_UP : withoutOwnData(first));
   }
 
@@ -98,13 +98,13 @@ public record Lifecycle(State state, State reached) {
     }
     // A leader has written the record after the directory was made, so the users are that new.
     boolean hasAppliedOwnRecord =
-        now.appliedIndex() == now.commitIndex()
+        now.log().appliedIndex() == now.log().commitIndex()
             && now.committedMembers().isRecorded(now.id(), incarnation);
     return advance(knowsUsers() || hasAppliedOwnRecord ? State.CATCHING_UP : withoutOwnData(now));
   }
 
   private static State withoutOwnData(NodeStatus now) {
-    boolean isEmpty = now.term() == 0 && now.lastIndex() == 0;
+    boolean isEmpty = now.term() == 0 && now.log().lastIndex() == 0;
     return isEmpty ? State.EMPTY : State.INITIALIZING;
   }
 
@@ -113,7 +113,7 @@ public record Lifecycle(State state, State reached) {
     return members.staysLearner(now.id())
         || (members.votes(now.id())
             && members.trusts(now.id(), incarnation)
-            && now.awaitedTerms() == null);
+            && now.obstacles().awaitedTerms() == null);
   }
 
   Lifecycle stopping() {

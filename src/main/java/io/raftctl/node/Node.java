@@ -1,6 +1,6 @@
 package io.raftctl.node;
 
-import io.raftctl.api.health.DutyReport;
+import io.raftctl.health.DutyReport;
 import io.raftctl.node.duties.Duties;
 import io.raftctl.node.program.StateDigests;
 import io.raftctl.node.reply.ReplyMark;
@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A node as the service layer uses it. An [AssembledNode] takes its turns.
+/// A node as the service layer uses it. Its [NodeParts] take its turns.
 ///
 /// The ports are bound before the data directory is opened, so a node also answers before it has
 /// [begun][#begin]. Any thread may call. No method waits, and only [#committed] and [#scanLog] read
@@ -216,7 +216,7 @@ public class Node {
       return null;
     }
     NodeStatus now = status;
-    long behind = now.commitIndex() - now.appliedIndex();
+    long behind = now.log().commitIndex() - now.log().appliedIndex();
     if (behind > UNAPPLIED_MAX) {
       return new Answer.Unavailable("the state machine is " + behind + " entries behind the log");
     }
@@ -289,7 +289,7 @@ public class Node {
   public String corruption() {
     ValueStore values = values();
     int count = values == null ? 0 : values.corrupt().count();
-    Damage damage = status().damage();
+    Damage damage = status().obstacles().damage();
     return damage.any() || count == 0
         ? damage.text()
         : "%s corrupt on this disk; see docs/operate/repair.md"
@@ -305,7 +305,7 @@ public class Node {
   /// true.
   public void scanLog(Predicate<Entry> taker) {
     LogStore log = parts().log;
-    long last = status.commitIndex();
+    long last = status.log().commitIndex();
     for (long next = log.base().index() + 1; next <= last && halted() == null; ) {
       try {
         List<Entry> entries = log.read(next, last, COMMITTED_BYTES_MAX);
@@ -426,11 +426,11 @@ public class Node {
   public List<Entry> committed(long from) {
     NodeStatus now = status;
     Parts started = parts;
-    if (started == null || from > now.commitIndex() || from < now.firstIndex()) {
+    if (started == null || from > now.log().commitIndex() || from < now.log().firstIndex()) {
       return List.of();
     }
     try {
-      return started.log.read(from, now.commitIndex(), COMMITTED_BYTES_MAX);
+      return started.log.read(from, now.log().commitIndex(), COMMITTED_BYTES_MAX);
     } catch (IndexOutOfBoundsException e) {
       return List.of(); // A snapshot has just replaced them.
     } catch (DamagedEntryException e) {
@@ -448,7 +448,9 @@ public class Node {
   /// request was a repetition, cancelled, out of order or skipped. Null if the command is not
   /// applied yet, is part of the snapshot from which the state was loaded, or is very old.
   public @Nullable Boolean applied(long index) {
-    return index <= status.appliedIndex() ? parts().loop.applier().commands().applied(index) : null;
+    return index <= status.log().appliedIndex()
+        ? parts().loop.applier().commands().applied(index)
+        : null;
   }
 
   /// The access tokens and users of the cluster, as far as this node knows them. To know whether a

@@ -23,7 +23,7 @@ import java.util.List;
 /// One turn of a node: passes inputs to the core and carries out its effects in order.
 ///
 /// Disk, network and clock are behind interfaces, so the simulator runs this class unchanged. One
-/// thread owns it. [AssembledNode] prepares the turns.
+/// thread owns it. [NodeParts] prepares the turns.
 public final class NodeLoop {
   /// Messages that must not be sent before the writes of a turn are synced.
   private record Held(long turn, List<Message> messages) {}

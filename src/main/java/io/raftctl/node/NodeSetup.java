@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of an [AssembledNode]. The simulator chooses small limits, so that rare events
+/// The settings of a node's [NodeParts]. The simulator chooses small limits, so that rare events
 /// become frequent.
 ///
 /// @param tick the unit of the times in `core`, by the node's clock

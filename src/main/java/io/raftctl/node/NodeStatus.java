@@ -14,15 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// The state of one node between two turns.
 ///
 /// @param leader the leader of `term` as far as this node knows, or null
-/// @param firstIndex the first entry of the log; earlier ones are in a snapshot
-/// @param lastTerm the term of the last entry; 0 for an empty log
-/// @param snapshotIndex the last entry in the newest snapshot, or 0
-/// @param damage the entries that its disk has lost
-/// @param diskFull whether its disk is full, so that it takes no commands
-/// @param memoryFull whether its memory is short or its quota is used, so that it accepts at most
-///   commands that free memory
-/// @param awaitedTerms the nodes that must report their terms before this node takes part in votes
-///   and commits again, because its own term and vote are lost; null if it has them
 /// @param leaderContactNanos the time of the last message from a leader, by `System.nanoTime`; null
 ///   if there was none, and for a leader
 /// @param members the members by the last configuration in the log
@@ -34,20 +25,37 @@ public record NodeStatus(
     NodeRole role,
     long term,
     @Nullable NodeId leader,
-    long commitIndex,
-    long appliedIndex,
-    long firstIndex,
-    long lastIndex,
-    long lastTerm,
-    long snapshotIndex,
-    Damage damage,
-    boolean diskFull,
-    boolean memoryFull,
-    @Nullable SortedSet<NodeId> awaitedTerms,
     @Nullable Long leaderContactNanos,
+    Log log,
+    Obstacles obstacles,
     Configuration members,
     Configuration committedMembers,
     SortedSet<NodeId> membersWithOldFormats) {
+  /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
+  /// @param lastTerm the term of the last entry; 0 for an empty log
+  /// @param snapshotIndex the last entry in the newest snapshot, or 0
+  public record Log(
+      long firstIndex,
+      long lastIndex,
+      long lastTerm,
+      long snapshotIndex,
+      long commitIndex,
+      long appliedIndex) {}
+
+  /// The conditions that keep a node from taking its full part.
+  ///
+  /// @param damage the entries that its disk has lost
+  /// @param diskFull whether its disk is full, so that it takes no commands
+  /// @param memoryFull whether its memory is short or its quota is used, so that it accepts at most
+  ///   commands that free memory
+  /// @param awaitedTerms the nodes that must report their terms before this node takes part in
+  ///   votes and commits again, because its own term and vote are lost; null if it has them
+  public record Obstacles(
+      Damage damage,
+      boolean diskFull,
+      boolean memoryFull,
+      @Nullable SortedSet<NodeId> awaitedTerms) {}
+
   /// The status of a node that has not started yet.
   public static NodeStatus starting(NodeId id) {
     return new NodeStatus(
@@ -55,17 +63,9 @@ public record NodeStatus(
         NodeRole.FOLLOWER,
         0,
         null,
-        0,
-        0,
-        1,
-        0,
-        0,
-        0,
-        Damage.NONE,
-        false,
-        false,
         null,
-        null,
+        new Log(1, 0, 0, 0, 0, 0),
+        new Obstacles(Damage.NONE, false, false, null),
         Configuration.EMPTY,
         Configuration.EMPTY,
         Collections.emptySortedSet());
@@ -79,17 +79,15 @@ public record NodeStatus(
         raft.role(),
         raft.term(),
         raft.leader(),
-        raft.commitIndex(),
-        loop.applier().applied().index(),
-        raft.firstIndex(),
-        raft.last().index(),
-        raft.last().term(),
-        raft.snapshotIndex(),
-        raft.damage(),
-        loop.isDiskFull(),
-        loop.isMemoryFull(),
-        raft.awaitedTerms(),
         leaderContactNanos,
+        new Log(
+            raft.firstIndex(),
+            raft.last().index(),
+            raft.last().term(),
+            raft.snapshotIndex(),
+            raft.commitIndex(),
+            loop.applier().applied().index()),
+        new Obstacles(raft.damage(), loop.isDiskFull(), loop.isMemoryFull(), raft.awaitedTerms()),
         raft.members(),
         raft.committedMembers(),
         raft.membersWithOldFormats());
@@ -110,10 +108,10 @@ public record NodeStatus(
         role,
         term,
         leader == null ? null : leader.value(),
-        commitIndex,
-        appliedIndex,
-        lastIndex,
-        lastTerm,
+        log.commitIndex,
+        log.appliedIndex,
+        log.lastIndex,
+        log.lastTerm,
         isBlocked,
         cutLinks,
         details);

@@ -1,8 +1,8 @@
 package io.raftctl.node;
 
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.DutyReport;
-import io.raftctl.api.health.Measurements;
+import io.raftctl.health.Duty;
+import io.raftctl.health.DutyReport;
+import io.raftctl.health.Measurements;
 import io.raftctl.node.duties.FollowerDelay;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.NodeId;

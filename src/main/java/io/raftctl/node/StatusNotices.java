@@ -23,9 +23,9 @@ final class StatusNotices {
 
   /// Reports the damage that a node has found on its disk.
   void noticeStart(NodeStatus first) {
-    noticeDamage(first.id(), Damage.NONE, first.damage());
-    if (first.awaitedTerms() != null) {
-      noticeAwaitedTerms(first.awaitedTerms());
+    noticeDamage(first.id(), Damage.NONE, first.obstacles().damage());
+    if (first.obstacles().awaitedTerms() != null) {
+      noticeAwaitedTerms(first.obstacles().awaitedTerms());
     }
   }
 
@@ -35,25 +35,25 @@ final class StatusNotices {
       noticeRejoins(now.id(), before.members(), now.members());
     }
 
-    noticeDamage(now.id(), before.damage(), now.damage());
-    if (before.damage().front() && !now.damage().front()) {
+    noticeDamage(now.id(), before.obstacles().damage(), now.obstacles().damage());
+    if (before.obstacles().damage().front() && !now.obstacles().damage().front()) {
       log.accept("received a snapshot from a peer in place of the lost one");
     }
-    if (before.diskFull() != now.diskFull()) {
+    if (before.obstacles().diskFull() != now.obstacles().diskFull()) {
       noticeRoom(
-          now.diskFull(),
+          now.obstacles().diskFull(),
           "the disk is full: this node takes no commands until there is space",
           "the disk has space again");
     }
-    if (before.memoryFull() != now.memoryFull()) {
+    if (before.obstacles().memoryFull() != now.obstacles().memoryFull()) {
       noticeRoom(
-          now.memoryFull(),
+          now.obstacles().memoryFull(),
           "memory is full or at its quota: this node takes at most commands that free some, such as"
               + " deletions",
           "memory is no longer full or at its quota");
     }
-    if (!Objects.equals(before.awaitedTerms(), now.awaitedTerms())) {
-      noticeAwaitedTerms(now.awaitedTerms());
+    if (!Objects.equals(before.obstacles().awaitedTerms(), now.obstacles().awaitedTerms())) {
+      noticeAwaitedTerms(now.obstacles().awaitedTerms());
     }
     boolean sameLeader = Objects.equals(before.leader(), now.leader());
     if (before.role().equals(now.role()) && before.term() == now.term() && sameLeader) {

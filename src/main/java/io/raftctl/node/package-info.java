@@ -11,8 +11,8 @@
 /// ```
 ///
 /// Read [io.raftctl.node.NodeLoop] first: it is one turn, without threads and clocks, so that the
-/// simulator runs the same code. [io.raftctl.node.AssembledNode] wires its parts and produces the
-/// ticks, and [io.raftctl.node.RunningNode] gives it threads. [io.raftctl.node.Node] takes the
+/// simulator runs the same code. [io.raftctl.node.NodeParts] wires its parts and produces the
+/// ticks, and [io.raftctl.node.NodeThreads] gives it threads. [io.raftctl.node.Node] takes the
 /// requests of clients, and `PendingRequests` holds each until it has its [io.raftctl.node.Answer].
 /// [io.raftctl.node.CommandEnvelope] is the format of a command in the log.
 ///

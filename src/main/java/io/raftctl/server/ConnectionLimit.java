@@ -1,7 +1,7 @@
 package io.raftctl.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.raftctl.api.health.Duty;
+import io.raftctl.health.Duty;
 import io.raftctl.node.duties.Duties;
 import io.raftctl.node.duties.DutyState;
 import io.raftctl.server.connection.Connections;

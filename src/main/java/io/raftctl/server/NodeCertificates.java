@@ -1,7 +1,7 @@
 package io.raftctl.server;
 
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.Measurements;
+import io.raftctl.health.Duty;
+import io.raftctl.health.Measurements;
 import io.raftctl.node.duties.Duties;
 import io.raftctl.node.duties.DutyState;
 import io.raftctl.security.CertificateUse;
@@ -38,7 +38,7 @@ public final class NodeCertificates {
 
   NodeCertificates(NodeSettings settings) {
     this.id = settings.id().value();
-    this.tls = settings.tls();
+    this.tls = settings.network().tls();
     Stream<TlsIdentity> ofPeers =
         tls == null ? Stream.empty() : Stream.of(tls.identity(), tls.outgoing());
     Stream<TlsIdentity> others =

@@ -57,7 +57,7 @@ final class NodePorts {
 
   /// The rules of the port for clients and nodes, and of the one for operators.
   private AccessControl access() {
-    NodeTls tls = settings.tls();
+    NodeTls tls = settings.network().tls();
     boolean needsCredentials = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
     return new AccessControl(
         routes.services().assembled().identities(),
@@ -86,7 +86,7 @@ final class NodePorts {
               refused.run();
               log.warn(refusal);
             });
-    NodeTls own = settings.tls();
+    NodeTls own = settings.network().tls();
     if (own != null && own.hasTwoCertificates()) {
       tls.ignoreUse();
     }
@@ -94,7 +94,7 @@ final class NodePorts {
     for (Address further : settings.etcd().members()) {
       var _ = open(peers, further, option, access(), tls);
     }
-    return open(peers, settings.listen(), option, access(), tls);
+    return open(peers, settings.network().listen(), option, access(), tls);
   }
 
   /// Opens the ports for clients only. They answer HTTP/1.1 at once, and HTTP/2 once the node takes
@@ -153,7 +153,7 @@ final class NodePorts {
 
   /// Opens the port for operators, which answers only after [HttpPort#start].
   HttpPort openForOperators() {
-    return open(routes.forOperators(access()), settings.http(), "--http", tls(log::warn));
+    return open(routes.forOperators(access()), settings.network().http(), "--http", tls(log::warn));
   }
 
   private HttpPort open(Routes table, Address address, String option, PortTls tls) {
@@ -196,7 +196,7 @@ final class NodePorts {
 
   /// @param refusals takes a line when a connection is refused, at a limited rate
   private PortTls tls(Consumer<String> refusals) {
-    NodeTls wanted = settings.tls();
+    NodeTls wanted = settings.network().tls();
     if (wanted == null) {
       return PortTls.none(refusals);
     }

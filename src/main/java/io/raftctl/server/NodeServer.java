@@ -4,8 +4,8 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.DutyReport;
+import io.raftctl.health.Duty;
+import io.raftctl.health.DutyReport;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
@@ -32,8 +32,8 @@ import io.raftctl.server.routes.Pages;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.HealthService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberAttributes;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
@@ -126,8 +126,8 @@ public final class NodeServer implements AutoCloseable {
     this.store = machine instanceof KeyValueStore ours ? ours : null;
     this.pages = pages;
     this.log = log;
-    this.listening = settings.listen();
-    this.http = settings.http();
+    this.listening = settings.network().listen();
+    this.http = settings.network().http();
     this.io = new IoThread("io-" + settings.id());
     this.node = node;
     this.ready = node.when(now -> node.lifecycle().isReady(now));
@@ -156,10 +156,10 @@ public final class NodeServer implements AutoCloseable {
         exec == null
             ? new KeyValueStore(settings.etcd().quotaBytes())
             : new ExecMachine(exec, log::warn);
-    MachineFaults faults = settings.faults() ? new MachineFaults() : null;
+    MachineFaults faults = settings.experiments().faults() ? new MachineFaults() : null;
     NodeClock clock = faults == null ? NodeClock.SYSTEM : faults.clock();
     Node node = new Node(settings.id(), clock, new AccessFile(settings.data()).read());
-    NodeStarter starter = new StoredNode(node, settings, faults, machine);
+    NodeStarter starter = new DiskNodeStarter(node, settings, faults, machine);
     return serve(settings, node, machine, faults, starter, pages, log);
   }
 
@@ -191,30 +191,29 @@ public final class NodeServer implements AutoCloseable {
   private void open(NodeStarter starter, @Nullable MachineFaults machineFaults) {
     LinkFaults faults = new LinkFaults(settings.id());
     MessageCounts traffic = new MessageCounts();
-    PacketFilter packets = settings.packets() ? packetFilter() : null;
+    PacketFilter packets = settings.experiments().packets() ? packetFilter() : null;
     FaultControl control =
         new FaultControl(
             settings.id(),
             knownMembers.members().keySet(),
-            settings.faults(),
+            settings.experiments().faults(),
             faults,
             packets,
             machineFaults);
-    ServedNode served =
-        new ServedNode(
-            settings.cluster(),
-            settings.id(),
-            knownMembers.members(),
+    LocalMember served =
+        new LocalMember(
             node,
-            control,
-            traffic,
+            new LocalMember.Names(
+                settings.cluster(), settings.id(), knownMembers.members(), () -> attributes),
+            new LocalMember.Links(
+                control,
+                traffic,
+                ClientCredentials.of(settings.outgoing())
+                    .withToken(() -> node.access().users().nodeToken()),
+                peering::conflicts),
             program,
             store,
-            () -> attributes,
-            ClientCredentials.of(settings.outgoing())
-                .withToken(() -> node.access().users().nodeToken()),
-            CommandSize.limit(settings.etcd().requestBytesMax()),
-            peering::conflicts);
+            CommandSize.limit(settings.etcd().requestBytesMax()));
 
     PeerAdmin admin = new PeerAdmin(served, io);
     taken.push(admin::close);
@@ -258,7 +257,8 @@ public final class NodeServer implements AutoCloseable {
 
     taken.push(accessCopy::close);
     starter.start(transport, listener(feed), taken::push);
-    new SlowDiskLog(node.counters(), settings.data(), settings.electionTimeout(), log::warn)
+    new SlowDiskLog(
+            node.counters(), settings.data(), settings.timing().electionTimeout(), log::warn)
         .start(io);
     if (packets != null) {
       releasePackets(packets);
@@ -277,7 +277,7 @@ public final class NodeServer implements AutoCloseable {
 
   /// Binds all ports. All of them answer at once, except the port for operators.
   private HttpPort bindPorts(
-      ServedNode served,
+      LocalMember served,
       PeerAdmin admin,
       LivePage page,
       PeerService peers,
@@ -285,7 +285,7 @@ public final class NodeServer implements AutoCloseable {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log::warn);
     certificates.guard(node.duties());
-    NodeTls tls = settings.tls();
+    NodeTls tls = settings.network().tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     HealthService health =
         new HealthService(
@@ -321,7 +321,7 @@ public final class NodeServer implements AutoCloseable {
         peering.admission(),
         faults,
         traffic,
-        new MessageDelay(settings.messageDelay(), io::schedule),
+        new MessageDelay(settings.timing().messageDelay(), io::schedule),
         peering::receive,
         log::warn);
   }
@@ -339,7 +339,11 @@ public final class NodeServer implements AutoCloseable {
 
   private PacketFilter packetFilter() {
     return new PacketFilter(
-        settings.cluster(), settings.id(), knownMembers::links, settings.http().port(), log);
+        settings.cluster(),
+        settings.id(),
+        knownMembers::links,
+        settings.network().http().port(),
+        log);
   }
 
   /// Removes the rules that drop packets. This is done when the node stops, and when it starts,
@@ -464,7 +468,7 @@ public final class NodeServer implements AutoCloseable {
     if (!before.leads() || !hasPeers()) {
       return;
     }
-    Duration limit = HAND_OVER_MAX.plus(settings.messageDelay().multipliedBy(4));
+    Duration limit = HAND_OVER_MAX.plus(settings.timing().messageDelay().multipliedBy(4));
     CompletableFuture<Answer> over =
         node.request(new NodeRequest.Transfer(null), limit, Cancellation.NEVER);
     CompletableFuture.anyOf(over, halted).join();
@@ -472,14 +476,14 @@ public final class NodeServer implements AutoCloseable {
       log.accept("handed over to " + done.reply().text());
       // The new leader sends entries on a new connection, which this node refuses once it drains.
       // Without these entries, the reads in progress could not be answered.
-      CompletableFuture<?> followed = node.when(now -> now.lastTerm() > before.term());
+      CompletableFuture<?> followed = node.when(now -> now.log().lastTerm() > before.term());
       await(CompletableFuture.anyOf(followed, halted), limit);
     }
   }
 
   private void finishRequests(Connections connections) {
     CompletableFuture<?> finished = CompletableFuture.anyOf(connections.drain(), halted);
-    await(finished, LEADERLESS_FINISH_MAX.plus(settings.messageDelay().multipliedBy(4)));
+    await(finished, LEADERLESS_FINISH_MAX.plus(settings.timing().messageDelay().multipliedBy(4)));
     if (node.status().leader() != null) {
       await(finished, FINISH_MAX.minus(LEADERLESS_FINISH_MAX));
     }

@@ -28,8 +28,8 @@ import io.raftctl.service.AccessControl;
 import io.raftctl.service.Background;
 import io.raftctl.service.ClientApi;
 import io.raftctl.service.admin.HealthService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.Peers;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.peers.Peering;
 import io.raftctl.service.store.StoreService;
@@ -70,7 +70,7 @@ public final class NodeServices implements AutoCloseable {
   /// @param scheme the scheme of the nodes' addresses, `http` or `https`
   /// @param log takes lines for the operator
   public NodeServices(
-      ServedNode served,
+      LocalMember served,
       EtcdSettings settings,
       String scheme,
       Peers peers,
@@ -103,7 +103,7 @@ public final class NodeServices implements AutoCloseable {
   }
 
   private void addEtcdMethods(
-      ServedNode served, StoreService store, EtcdLink link, EtcdSettings settings, String scheme) {
+      LocalMember served, StoreService store, EtcdLink link, EtcdSettings settings, String scheme) {
     EtcdIds ids = new EtcdIds(served);
     etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
     etcdMethods.addAll(new AuthMethods(assembled.users(), store, link, ids).all());
@@ -172,7 +172,7 @@ public final class NodeServices implements AutoCloseable {
   }
 
   /// A follower may get the leader's reply before it has applied the entry, so this waits briefly.
-  private static OptionalLong indexOfDeletion(ServedNode served, long revision) {
+  private static OptionalLong indexOfDeletion(LocalMember served, long revision) {
     LargeDeletions deletions = Objects.requireNonNull(served.store()).largeDeletions();
     Node node = served.node();
     node.when(_ -> deletions.indexOf(revision).isPresent())

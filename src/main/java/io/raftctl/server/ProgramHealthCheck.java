@@ -1,12 +1,12 @@
 package io.raftctl.server;
 
-import io.raftctl.api.health.Duty;
+import io.raftctl.health.Duty;
 import io.raftctl.node.duties.DutyState;
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.Blocking;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;
 import java.util.Objects;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ProgramHealthCheck {
   private static final long PAUSE_MILLIS = 250;
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final ExecMachine program;
   private final PeerAdmin peers;
   private final Consumer<String> log;
@@ -38,7 +38,7 @@ final class ProgramHealthCheck {
   private String stateDifference = "";
 
   ProgramHealthCheck(
-      ServedNode served, ExecMachine program, PeerAdmin peers, Consumer<String> log) {
+      LocalMember served, ExecMachine program, PeerAdmin peers, Consumer<String> log) {
     this.served = served;
     this.program = program;
     this.peers = peers;

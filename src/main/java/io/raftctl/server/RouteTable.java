@@ -40,7 +40,7 @@ import io.raftctl.server.routes.UsageRoute;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.store.StoreService;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class RouteTable {
   /// The routes with which a new member of `raftctl etcd` finds its id.
   private static final List<String> FOR_NEW_MEMBERS = List.of("GET /v1/status", "GET /v1/members");
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final EtcdSettings settings;
   private final NodeServices services;
   private final AssembledServices assembled;
@@ -76,7 +76,7 @@ final class RouteTable {
   private final NodeMetrics metrics;
 
   RouteTable(
-      ServedNode served,
+      LocalMember served,
       EtcdSettings settings,
       NodeServices services,
       LivePage page,
@@ -91,7 +91,7 @@ final class RouteTable {
     this.metrics = metrics;
   }
 
-  ServedNode served() {
+  LocalMember served() {
     return served;
   }
 

@@ -2,7 +2,7 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
-import io.raftctl.api.health.Duty;
+import io.raftctl.health.Duty;
 import io.raftctl.node.Answer;
 import io.raftctl.node.ForwardTag;
 import io.raftctl.node.Node;
@@ -72,7 +72,7 @@ public final class CommandService {
   /// The header of a request without `since` ([RequestHeader#since]). It counts as a first try, so
   /// `since` is the current commit index of this node, which the client could have known.
   public RequestHeader firstTry(RequestId id) {
-    return RequestHeader.first(id, node.status().commitIndex());
+    return RequestHeader.first(id, node.status().log().commitIndex());
   }
 
   /// Admits the next batch of a stream as a whole, so that a refusal ends the stream.

@@ -1,7 +1,7 @@
 package io.raftctl.transport;
 
 import io.raftctl.api.Latencies;
-import io.raftctl.api.health.LinkFailure;
+import io.raftctl.health.LinkFailure;
 import io.raftctl.raft.NodeId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -22,9 +22,11 @@ final class Layers {
     DIRECT.put("raft.role", List.of());
     DIRECT.put("api", List.of("security", "raft.role"));
 
+    DIRECT.put("health", List.of("api"));
+
     DIRECT.put("raft", List.of("raft.role"));
     DIRECT.put("storage", List.of("raft", "system"));
-    DIRECT.put("transport", List.of("raft", "api"));
+    DIRECT.put("transport", List.of("raft", "health"));
     DIRECT.put("transport.grpc", List.of("transport", "proto"));
     DIRECT.put("statemachine", List.of("api"));
 
@@ -34,7 +36,7 @@ final class Layers {
     DIRECT.put("node.events", List.of("node"));
     DIRECT.put("service", List.of("node", "statemachine.exec"));
     DIRECT.put("server", List.of("service", "transport.grpc", "node.events"));
-    DIRECT.put("client", List.of("proto", "api"));
+    DIRECT.put("client", List.of("proto", "health"));
     DIRECT.put("client.store", List.of("client", "store"));
 
     // The laboratory.

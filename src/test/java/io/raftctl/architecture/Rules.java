@@ -70,7 +70,7 @@ final class Rules {
   /// The classes among the simulated packages that start or wait for threads, or call the system.
   private static final List<String> ONLY_IN_PRODUCTION =
       List.of(
-          "node.RunningNode",
+          "node.NodeThreads",
           "node.TurnThreads",
           "node.AsyncApplierThread",
           "node.space.HeapSizing",

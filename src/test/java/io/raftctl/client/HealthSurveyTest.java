@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
-import io.raftctl.api.health.HealthFinding;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.health.HealthFinding;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
 import java.time.Duration;

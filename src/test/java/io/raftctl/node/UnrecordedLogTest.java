@@ -52,7 +52,7 @@ class UnrecordedLogTest {
 
     assertThat(states().getLast())
         .returns(false, NodeState::unrecorded)
-        .returns(node.loop.raft().commitIndex(), NodeState::commit);
+        .returns(node.loop.raft().commitIndex(), state -> state.log().commit());
   }
 
   @Test

@@ -239,7 +239,7 @@ class NodeServerTest {
       server.ready().get();
     }
     Path lock = Files.writeString(first.data().resolve("LOCK"), "4711\n");
-    NodeSettings second = with(first, "another", first.heartbeat(), Map.of());
+    NodeSettings second = with(first, "another", first.timing().heartbeat(), Map.of());
     String refusal = "belongs to node 1 of cluster 'test', not to node 1 of cluster 'another'";
 
     assertRefused(second, ErrorCode.FAILED, refusal);
@@ -254,27 +254,29 @@ class NodeServerTest {
   void contradictorySettingsAreRefusedBeforeAnyChange() {
     Address here = new Address("127.0.0.1", 4000);
     NodeSettings good = settings(here, anyPort(), null);
-    assertRefused(with(good, "a b", good.heartbeat(), Map.of()), "is not a cluster id");
+    assertRefused(with(good, "a b", good.timing().heartbeat(), Map.of()), "is not a cluster id");
     assertRefused(with(good, "c", Duration.ofMillis(150), Map.of()), "at least twice");
     assertRefused(with(good, "c", Duration.ofMillis(1), Map.of()), "at least 5ms");
     assertRefused(
-        with(good, "c", good.heartbeat(), Map.of("2", here)),
+        with(good, "c", good.timing().heartbeat(), Map.of("2", here)),
         "--peers gives 127.0.0.1:4000 to node 2, but --id is 1");
     assertRefused(
-        with(good, "c", good.heartbeat(), Map.of("2", new Address("LOCALHOST", 4000))),
+        with(good, "c", good.timing().heartbeat(), Map.of("2", new Address("LOCALHOST", 4000))),
         "--peers gives 127.0.0.1:4000 to node 2");
     assertRefused(
         with(
             good,
             "c",
-            good.heartbeat(),
+            good.timing().heartbeat(),
             Map.of("2", new Address("a", 1), "3", new Address("a", 1))),
         "nodes 2 and 3 cannot both have the address a:1");
     Map<String, Address> three =
         Map.of("2", new Address("a", 1), "3", new Address("b", 1), "4", new Address("c", 1));
-    assertRefused(with(good, "c", good.heartbeat(), three), "node 1 is not among the peers");
+    assertRefused(
+        with(good, "c", good.timing().heartbeat(), three), "node 1 is not among the peers");
     Map<String, Address> selector = Map.of("leader", new Address("a", 1));
-    assertRefused(with(good, "c", good.heartbeat(), selector), "'leader' is a reserved word");
+    assertRefused(
+        with(good, "c", good.timing().heartbeat(), selector), "'leader' is a reserved word");
     assertThat(folder.resolve("data")).doesNotExist();
   }
 
@@ -285,12 +287,12 @@ class NodeServerTest {
     return TestSettings.plain(
         cluster,
         good.id(),
-        good.listen(),
-        good.http(),
+        good.network().listen(),
+        good.network().http(),
         members,
         List.of(),
         good.data(),
-        good.electionTimeout(),
+        good.timing().electionTimeout(),
         heartbeat,
         true,
         false,
@@ -446,13 +448,13 @@ class NodeServerTest {
     return TestSettings.plain(
         plain.cluster(),
         plain.id(),
-        plain.listen(),
+        plain.network().listen(),
         new Address("127.0.0.1", FreePorts.choose()),
-        plain.peers(),
-        plain.join(),
+        plain.network().peers(),
+        plain.network().join(),
         plain.data(),
-        plain.electionTimeout(),
-        plain.heartbeat(),
+        plain.timing().electionTimeout(),
+        plain.timing().heartbeat(),
         true,
         true,
         plain.snapshotBytes(),

@@ -31,34 +31,26 @@ public final class TestSettings {
     return new NodeSettings(
         cluster,
         id,
-        listen,
-        http,
-        peers,
-        join,
+        new NodeSettings.Network(listen, http, peers, join, null),
+        new NodeSettings.Timing(electionTimeout, heartbeat, Duration.ZERO),
+        new NodeSettings.Experiments(false, faults, packets),
         data,
-        electionTimeout,
-        heartbeat,
-        Duration.ZERO,
-        false,
-        faults,
-        packets,
         snapshotBytes,
         readyFile,
-        null,
         EtcdSettings.DEFAULT,
         false);
   }
 
   public static NodeSettings withTls(NodeSettings base, NodeTls tls) {
-    return with(base, base.paper(), tls, base.etcd());
+    return with(base, base.experiments().paper(), tls, base.etcd());
   }
 
   public static NodeSettings withEtcd(NodeSettings base, EtcdSettings etcd) {
-    return with(base, base.paper(), base.tls(), etcd);
+    return with(base, base.experiments().paper(), base.network().tls(), etcd);
   }
 
   public static NodeSettings withPaper(NodeSettings base, boolean isPaper) {
-    return with(base, isPaper, base.tls(), base.etcd());
+    return with(base, isPaper, base.network().tls(), base.etcd());
   }
 
   private static NodeSettings with(
@@ -66,20 +58,21 @@ public final class TestSettings {
     return new NodeSettings(
         base.cluster(),
         base.id(),
-        base.listen(),
-        base.http(),
-        base.peers(),
-        base.join(),
+        new NodeSettings.Network(
+            base.network().listen(),
+            base.network().http(),
+            base.network().peers(),
+            base.network().join(),
+            tls),
+        new NodeSettings.Timing(
+            base.timing().electionTimeout(),
+            base.timing().heartbeat(),
+            base.timing().messageDelay()),
+        new NodeSettings.Experiments(
+            isPaper, base.experiments().faults(), base.experiments().packets()),
         base.data(),
-        base.electionTimeout(),
-        base.heartbeat(),
-        base.messageDelay(),
-        isPaper,
-        base.faults(),
-        base.packets(),
         base.snapshotBytes(),
         base.readyFile(),
-        tls,
         etcd,
         false);
   }

@@ -121,7 +121,7 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
     List<NodeReport> reports = reports();
     long newest = reports.stream().mapToLong(node -> formats(node, 0)).max().orElse(0);
     for (NodeReport node : reports) {
-      earlier.addAll(node.details().membersWithOldFormats());
+      earlier.addAll(node.details().formats().membersWithOldFormats());
       if (formats(node, newest) < newest) {
         earlier.add(node.id());
       }
@@ -135,7 +135,7 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
   }
 
   private static long formats(NodeReport node, long unknown) {
-    Long formats = node.details().formats();
+    Long formats = node.details().formats().newest();
     return formats == null ? unknown : formats;
   }
 }

@@ -46,37 +46,16 @@ public record NodeReport(
   /// The parts of the status that do not decide who leads. A text is empty if it does not apply.
   ///
   /// @param state the state in the node's lifecycle; releases before 0.7.0 report none
-  /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
   /// @param program the state of the program that is the state machine
-  /// @param damage the entries that the node's disk has lost
-  /// @param awaitedTerms the nodes that must report their terms before this node votes again,
-  ///   because its own term and vote are lost; null if it has them
-  /// @param membersWithOldFormats the members of an older release; only a leader knows them
-  /// @param formats the newest version of the formats that the node understands; null if a node of
-  ///   release 0.1.0 gives the report
-  /// @param undropped the nodes whose packets still pass, although this node is blocked
-  /// @param droppedByFault the number of messages that were dropped at a cut link
-  /// @param name the name that clients of etcd see
   /// @param commandBytesMax the size of the largest command that the node accepts
   /// @param conflicts the wrong data directories and other clusters that the node has met
   public record Details(
-      String cluster,
-      String address,
+      Names names,
       String state,
-      long firstIndex,
-      long snapshotIndex,
+      Storage storage,
       String program,
-      String damage,
-      boolean diskFull,
-      boolean memoryFull,
-      @Nullable List<String> awaitedTerms,
-      List<String> membersWithOldFormats,
-      @Nullable Long formats,
-      List<String> undropped,
-      long droppedByFault,
-      SortedMap<String, Long> roundTripMicros,
-      String name,
-      List<String> clientUrls,
+      Formats formats,
+      Links links,
       int commandBytesMax,
       List<String> conflicts) {
     /// For a report without details, such as that of a simulated node.
@@ -91,27 +70,51 @@ public record NodeReport(
         }
       }
       return new Details(
-          json.getString("cluster", ""),
-          json.getString("address", ""),
+          new Names(
+              json.getString("cluster", ""),
+              json.getString("address", ""),
+              json.getString("name", ""),
+              Json.texts(json, "clientUrls")),
           json.getString("state", ""),
-          json.getLong("firstIndex", 1),
-          json.getLong("snapshotIndex"),
+          new Storage(
+              json.getLong("firstIndex", 1),
+              json.getLong("snapshotIndex"),
+              json.getString("damage", ""),
+              json.getBoolean("diskFull"),
+              json.getBoolean("memoryFull"),
+              json.has("awaitedTerms") ? Json.texts(json, "awaitedTerms") : null),
           json.getString("program", ""),
-          json.getString("damage", ""),
-          json.getBoolean("diskFull"),
-          json.getBoolean("memoryFull"),
-          json.has("awaitedTerms") ? Json.texts(json, "awaitedTerms") : null,
-          Json.texts(json, "membersWithOldFormats"),
-          Json.number(json, "formats"),
-          Json.texts(json, "undropped"),
-          json.getLong("droppedByFault"),
-          roundTrips,
-          json.getString("name", ""),
-          Json.texts(json, "clientUrls"),
+          new Formats(Json.number(json, "formats"), Json.texts(json, "membersWithOldFormats")),
+          new Links(Json.texts(json, "undropped"), json.getLong("droppedByFault"), roundTrips),
           json.getInt("maxRequestBytes", CommandSize.DEFAULT_BYTES_MAX),
           Json.texts(json, "conflicts"));
     }
   }
+
+  /// @param name the name that clients of etcd see
+  public record Names(String cluster, String address, String name, List<String> clientUrls) {}
+
+  /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
+  /// @param damage the entries that the node's disk has lost; empty if there are none
+  /// @param awaitedTerms the nodes that must report their terms before this node votes again,
+  ///   because its own term and vote are lost; null if it has them
+  public record Storage(
+      long firstIndex,
+      long snapshotIndex,
+      String damage,
+      boolean diskFull,
+      boolean memoryFull,
+      @Nullable List<String> awaitedTerms) {}
+
+  /// @param newest the newest version of the formats that the node understands; null if a node of
+  ///   release 0.1.0 gives the report
+  /// @param membersWithOldFormats the members of an older release; only a leader knows them
+  public record Formats(@Nullable Long newest, List<String> membersWithOldFormats) {}
+
+  /// @param undropped the nodes whose packets still pass, although this node is blocked
+  /// @param droppedByFault the number of messages that were dropped at a cut link
+  public record Links(
+      List<String> undropped, long droppedByFault, SortedMap<String, Long> roundTripMicros) {}
 
   /// Whether the JSON is the status of a node.
   public static boolean isStatus(JsonObject json) {
@@ -137,37 +140,37 @@ public record NodeReport(
   /// Fields for unusual conditions are left out while they do not apply.
   public JsonObject json() {
     JsonObject json = new JsonObject();
-    json.put("cluster", details.cluster);
+    json.put("cluster", details.names.cluster);
     json.put("id", id);
-    json.put("address", details.address);
+    json.put("address", details.names.address);
     json.put("role", role.text());
     putIf(!details.state.isEmpty(), "state", details.state, json);
     json.put("term", term);
     json.put("commitIndex", commitIndex);
     json.put("appliedIndex", appliedIndex);
     json.put("lastIndex", lastIndex);
-    putIf(details.formats != null, "lastTerm", lastTerm, json); // Release 0.1.0 has neither.
-    json.put("firstIndex", details.firstIndex);
-    json.put("snapshotIndex", details.snapshotIndex);
+    putIf(details.formats.newest != null, "lastTerm", lastTerm, json); // Release 0.1.0 has neither.
+    json.put("firstIndex", details.storage.firstIndex);
+    json.put("snapshotIndex", details.storage.snapshotIndex);
     putIf(!details.program.isEmpty(), "program", details.program, json);
-    putIf(!details.damage.isEmpty(), "damage", details.damage, json);
-    putIf(details.diskFull, "diskFull", true, json);
-    putIf(details.memoryFull, "memoryFull", true, json);
+    putIf(!details.storage.damage.isEmpty(), "damage", details.storage.damage, json);
+    putIf(details.storage.diskFull, "diskFull", true, json);
+    putIf(details.storage.memoryFull, "memoryFull", true, json);
     json.put("blocked", blocked);
     json.put("leader", leader);
     json.put("blockedLinks", new JsonArray(new TreeSet<>(blockedLinks)));
-    if (details.awaitedTerms != null) {
+    if (details.storage.awaitedTerms != null) {
       json.put("rejoining", true);
-      json.put("awaitedTerms", new JsonArray(details.awaitedTerms));
+      json.put("awaitedTerms", new JsonArray(details.storage.awaitedTerms));
     }
-    putIfAny("membersWithOldFormats", details.membersWithOldFormats, json);
-    putIf(details.formats != null, "formats", details.formats, json);
-    putIfAny("undropped", details.undropped, json);
-    json.put("droppedByFault", details.droppedByFault);
-    JsonObject roundTrips = new JsonObject(details.roundTripMicros);
+    putIfAny("membersWithOldFormats", details.formats.membersWithOldFormats, json);
+    putIf(details.formats.newest != null, "formats", details.formats.newest, json);
+    putIfAny("undropped", details.links.undropped, json);
+    json.put("droppedByFault", details.links.droppedByFault);
+    JsonObject roundTrips = new JsonObject(details.links.roundTripMicros);
     putIf(!roundTrips.isEmpty(), "roundTripMicros", roundTrips, json);
-    putIf(!details.name.isEmpty(), "name", details.name, json);
-    putIfAny("clientUrls", details.clientUrls, json);
+    putIf(!details.names.name.isEmpty(), "name", details.names.name, json);
+    putIfAny("clientUrls", details.names.clientUrls, json);
     int bytesMax = details.commandBytesMax;
     putIf(bytesMax != CommandSize.DEFAULT_BYTES_MAX, "maxRequestBytes", bytesMax, json);
     putIfAny("conflicts", details.conflicts, json);
@@ -200,37 +203,37 @@ public record NodeReport(
     if (List.of("loading", "stopping", "halted").contains(details.state)) {
       lines.add("node " + id + " is " + details.state);
     }
-    if (!details.damage.isEmpty()) {
-      lines.add("disk of " + id + ": " + details.damage);
+    if (!details.storage.damage.isEmpty()) {
+      lines.add("disk of " + id + ": " + details.storage.damage);
     }
-    if (details.diskFull) {
+    if (details.storage.diskFull) {
       lines.add("disk of " + id + ": it is full; the node takes no commands");
     }
-    if (details.memoryFull) {
+    if (details.storage.memoryFull) {
       lines.add(
           "memory of "
               + id
               + ": it is full or at its quota; the node takes at most commands that free some, such"
               + " as deletions");
     }
-    if (details.awaitedTerms != null) {
+    if (details.storage.awaitedTerms != null) {
       lines.add(
           "node %s has lost its term and vote; it does not vote or commit until %s"
               .formatted(
                   id,
-                  details.awaitedTerms.isEmpty()
+                  details.storage.awaitedTerms.isEmpty()
                       ? "it gets a snapshot in place of its lost one"
-                      : "nodes " + String.join(", ", details.awaitedTerms) + " answer"));
+                      : "nodes " + String.join(", ", details.storage.awaitedTerms) + " answer"));
     }
     details.conflicts.forEach(conflict -> lines.add("node " + id + ": " + conflict));
     if (!blocked && !blockedLinks.isEmpty()) {
       lines.add("links of %s: cut on request: %s".formatted(id, String.join(", ", blockedLinks)));
     }
-    if (!details.undropped.isEmpty()) {
+    if (!details.links.undropped.isEmpty()) {
       lines.add(
           ("node %s does not drop the packets of nodes %s yet;"
                   + " their links are cut inside the process")
-              .formatted(id, String.join(", ", details.undropped)));
+              .formatted(id, String.join(", ", details.links.undropped)));
     }
     if (!details.program.isEmpty()) {
       lines.add("program of " + id + ": " + details.program);

@@ -156,9 +156,9 @@ public final class EtcdCommand extends Subcommand {
   /// Warns of ports that other hosts reach without a certificate; empty if there are none.
   static String warning(NodeSettings settings) {
     List<Address> open = new ArrayList<>();
-    NodeTls tls = settings.tls();
+    NodeTls tls = settings.network().tls();
     if (tls == null || tls.identity().files().rules().trustsAll()) {
-      open.add(settings.listen());
+      open.add(settings.network().listen());
       open.addAll(settings.etcd().members());
     }
     for (Listener port : settings.etcd().clients()) {

@@ -90,20 +90,13 @@ final class FlagSettings {
     return new NodeSettings(
         member.cluster(),
         member.id(),
-        listen.address(),
-        ANY_PORT,
-        member.peers(),
-        member.join(),
+        new NodeSettings.Network(listen.address(), ANY_PORT, member.peers(), member.join(), tls),
+        new NodeSettings.Timing(
+            Duration.ofMillis(election), Duration.ofMillis(heartbeat), Duration.ZERO),
+        new NodeSettings.Experiments(false, false, false),
         folder,
-        Duration.ofMillis(election),
-        Duration.ofMillis(heartbeat),
-        Duration.ZERO,
-        false,
-        false,
-        false,
         SNAPSHOT_BYTES,
         null,
-        tls,
         etcd,
         flags.isOn("rejoin"));
   }

@@ -33,7 +33,7 @@ final class CommittedCommands {
   /// @param follow whether to wait for more entries at the end
   ExitCode print(@Nullable String selector, @Nullable Long first, boolean follow) {
     Reached reached = cluster.reach(selector);
-    long oldest = reached.report().details().firstIndex();
+    long oldest = reached.report().details().storage().firstIndex();
     long begin = first != null ? first : oldest;
     try {
       if (follow) {

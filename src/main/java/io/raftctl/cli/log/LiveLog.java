@@ -68,9 +68,9 @@ final class LiveLog implements LogSource {
         word,
         cluster,
         reached.endpoint(),
-        report.details().firstIndex(),
+        report.details().storage().firstIndex(),
         report.commitIndex(),
-        report.details().damage());
+        report.details().storage().damage());
   }
 
   @Override

@@ -64,7 +64,8 @@ public final class ForegroundNode {
   public static Pages pages(NodeSettings settings) {
     String title = "cluster " + settings.cluster();
     return new Pages(
-        () -> ClusterPage.live(title, settings.faults(), false, Limits.TIMEOUT_DEFAULT),
+        () ->
+            ClusterPage.live(title, settings.experiments().faults(), false, Limits.TIMEOUT_DEFAULT),
         LoginPage::html);
   }
 

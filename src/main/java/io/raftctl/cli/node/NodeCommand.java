@@ -69,7 +69,7 @@ public final class NodeCommand extends Subcommand {
       NodeLog log,
       Report report) {
     Console console = report.console();
-    NodeTls tls = settings.tls();
+    NodeTls tls = settings.network().tls();
     ForegroundNode node = ForegroundNode.start(settings, exec, log, report);
     NodeServer server = node.server();
     String warning = warning(tls, List.of(server.listening(), server.http()));

@@ -219,22 +219,25 @@ final class NodeOptions {
     return new NodeSettings(
         value(cluster, env, "raftctl", Function.identity()),
         node,
-        value(listen, env, own.toString(), Address::parseNew),
-        value(http, env, "127.0.0.1:9090", Address::parseNew),
-        others,
-        seeds,
+        new NodeSettings.Network(
+            value(listen, env, own.toString(), Address::parseNew),
+            value(http, env, "127.0.0.1:9090", Address::parseNew),
+            others,
+            seeds,
+            tls),
+        new NodeSettings.Timing(
+            value(election, env, "300ms", Durations::parse),
+            value(heartbeat, env, "75ms", Durations::parse),
+            value(messageDelay, env, "0s", text -> parseOrZero(text, "500ms"))),
+        new NodeSettings.Experiments(
+            Options.isSet(paper),
+            faults.getValue() != null
+                ? faults.<Boolean>getValue()
+                : value("RAFTCTL_FAULTS", env, "no", NodeOptions::parseYes),
+            blocksPackets(env)),
         directory.resolve(folder),
-        value(election, env, "300ms", Durations::parse),
-        value(heartbeat, env, "75ms", Durations::parse),
-        value(messageDelay, env, "0s", text -> parseOrZero(text, "500ms")),
-        Options.isSet(paper),
-        faults.getValue() != null
-            ? faults.<Boolean>getValue()
-            : value("RAFTCTL_FAULTS", env, "no", NodeOptions::parseYes),
-        blocksPackets(env),
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
-        tls,
         EtcdSettings.ofNode(
             value(history, env, "", NodeOptions::parseHistory),
             Options.isSet(strictAuth)

@@ -5,9 +5,6 @@ import io.raftctl.api.Amounts;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.Table;
-import io.raftctl.api.health.ClusterHealth;
-import io.raftctl.api.health.Measurements;
-import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
@@ -16,6 +13,9 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
+import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.Measurements;
+import io.raftctl.health.NodeHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,12 +140,12 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static boolean isFar(NodeReport node) {
-    return node.details().roundTripMicros().values().stream()
+    return node.details().links().roundTripMicros().values().stream()
         .anyMatch(micros -> micros >= FAR_MICROS);
   }
 
   private static String roundTrips(NodeReport node) {
-    return node.details().roundTripMicros().entrySet().stream()
+    return node.details().links().roundTripMicros().entrySet().stream()
         .map(peer -> "%d ms to node %s".formatted(peer.getValue() / 1_000, peer.getKey()))
         .collect(Collectors.joining(", "));
   }

@@ -99,7 +99,7 @@ public final class LeaderSearch {
 
   public void answered(Address node, NodeReport report) {
     pending--;
-    if (!isOfTheCluster(node, report.details().cluster())) {
+    if (!isOfTheCluster(node, report.details().names().cluster())) {
       return;
     }
     commitIndex = Math.max(commitIndex, report.commitIndex());

@@ -208,7 +208,7 @@ public final class ClusterLinks {
     if (node.state() == NodeProcess.State.RUNNING) {
       probe
           .status(node.address)
-          .ifPresent(it -> dropped.put(node.id, it.details().droppedByFault()));
+          .ifPresent(it -> dropped.put(node.id, it.details().links().droppedByFault()));
     }
     return dropped.getOrDefault(node.id, 0L);
   }

@@ -185,15 +185,15 @@ final class ClientVerbs {
                   node.id(),
                   node.role(),
                   now.term(),
-                  now.commitIndex(),
-                  now.appliedIndex(),
-                  now.lastIndex(),
-                  now.firstIndex(),
-                  now.snapshotIndex()));
+                  now.log().commitIndex(),
+                  now.log().appliedIndex(),
+                  now.log().lastIndex(),
+                  now.log().firstIndex(),
+                  now.log().snapshotIndex()));
     }
     for (NodePicture node : states) {
-      if (node.status().damage().any()) {
-        line.print("disk of " + node.id() + ": " + node.status().damage().text());
+      if (node.status().obstacles().damage().any()) {
+        line.print("disk of " + node.id() + ": " + node.status().obstacles().damage().text());
       }
     }
     line.exitWith(leader == null ? NEGATIVE : 0);

@@ -285,14 +285,15 @@ public final class ScenarioCluster implements Cluster {
   /// Also known for a node that is paused or not a member.
   @Override
   public long lastIndex(String id, Observation view) {
-    return state(id).status().lastIndex();
+    return state(id).status().log().lastIndex();
   }
 
   /// A node with a damaged entry has not reached the goal.
   @Override
   public boolean hasReached(Convergence goal, Observation view) {
     return goal.reached(view, List.of())
-        && view.answers().stream().allMatch(node -> !state(node.id()).status().damage().any());
+        && view.answers().stream()
+            .allMatch(node -> !state(node.id()).status().obstacles().damage().any());
   }
 
   @Override

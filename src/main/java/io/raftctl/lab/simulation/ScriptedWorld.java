@@ -368,7 +368,7 @@ public final class ScriptedWorld {
     return Optional.ofNullable(asked)
         .filter(id -> picture(id).actsAs(NodeRole.LEADER))
         .or(this::leader)
-        .map(id -> picture(id).status().commitIndex())
+        .map(id -> picture(id).status().log().commitIndex())
         .orElse(0L);
   }
 

@@ -1,7 +1,7 @@
 package io.raftctl.node.duties;
 
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.DutyReport;
+import io.raftctl.health.Duty;
+import io.raftctl.health.DutyReport;
 import io.raftctl.node.time.NodeClock;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-/// Measures whether a node does its [duties][io.raftctl.api.health.Duty].
+/// Measures whether a node does its [duties][io.raftctl.health.Duty].
 ///
 /// The code that does a duty tells its [io.raftctl.node.duties.DutyState] of each failure and
 /// success. [io.raftctl.node.duties.Duties] collects these states for the findings, for readiness

@@ -50,26 +50,26 @@ public final class EventJson {
 
   private static JsonObject state(NodeState now) {
     JsonObject json = new JsonObject();
-    json.put("up", now.up());
-    json.put("paused", now.paused());
+    json.put("up", now.process().up());
+    json.put("paused", now.process().paused());
     json.put("role", now.role().text());
     json.put("term", now.term());
-    json.put("leader", value(now.leader()));
-    json.put("vote", value(now.vote()));
-    json.put("votes", ids(now.votes()));
+    json.put("leader", value(now.election().leader()));
+    json.put("vote", value(now.election().vote()));
+    json.put("votes", ids(now.election().votes()));
     json.put("due", now.timeout().dueMicros());
     json.put("wait", now.timeout().wholeMicros());
-    json.put("log", runs(now.log()));
-    json.put("last", now.last());
-    json.put("commit", now.commit());
-    json.put("applied", now.applied());
-    json.put("snapshot", now.snapshot());
+    json.put("log", runs(now.log().termStarts()));
+    json.put("last", now.log().last());
+    json.put("commit", now.log().commit());
+    json.put("applied", now.log().applied());
+    json.put("snapshot", now.log().snapshot());
     json.put("peers", new JsonArray(now.peers().stream().map(EventJson::peer).toList()));
     json.put("unrecorded", now.unrecorded());
     json.put("obstacle", now.obstacle() == null ? null : word(now.obstacle()));
     json.put("voters", ids(now.voters()));
-    json.put("cut", ids(now.cut()));
-    json.put("ignored", ids(now.ignored()));
+    json.put("cut", ids(now.links().cut()));
+    json.put("ignored", ids(now.links().ignored()));
     return json;
   }
 

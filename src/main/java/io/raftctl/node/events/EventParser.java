@@ -48,28 +48,35 @@ public final class EventParser {
 
   private NodeState changed(NodeState old, JsonObject now) {
     return new NodeState(
-        now.getBoolean("up", old.up()),
-        now.getBoolean("paused", old.paused()),
+        new NodeState.Process(
+            now.getBoolean("up", old.process().up()),
+            now.getBoolean("paused", old.process().paused())),
         NodeRole.of(now.getString("role", old.role().text())),
         now.getLong("term", old.term()),
-        now.has("leader") ? idOrNull(now, "leader") : old.leader(),
-        now.has("vote") ? idOrNull(now, "vote") : old.vote(),
-        ids(now, "votes", old.votes()),
+        new NodeState.Election(
+            now.has("leader") ? idOrNull(now, "leader") : old.election().leader(),
+            now.has("vote") ? idOrNull(now, "vote") : old.election().vote(),
+            ids(now, "votes", old.election().votes())),
         new Timeout(
             due(now, old.timeout().dueMicros()), now.getLong("wait", old.timeout().wholeMicros())),
-        rows(now, "log", run -> new EntryId(run.getLong(1), run.getLong(0)), old.log()),
-        now.getLong("last", old.last()),
-        now.getLong("commit", old.commit()),
-        now.getLong("applied", old.applied()),
-        now.getLong("snapshot", old.snapshot()),
+        new NodeState.Log(
+            rows(
+                now,
+                "log",
+                run -> new EntryId(run.getLong(1), run.getLong(0)),
+                old.log().termStarts()),
+            now.getLong("last", old.log().last()),
+            now.getLong("commit", old.log().commit()),
+            now.getLong("applied", old.log().applied()),
+            now.getLong("snapshot", old.log().snapshot())),
         rows(now, "peers", EventParser::peer, old.peers()),
         now.getBoolean("unrecorded", old.unrecorded()),
         now.has("obstacle")
             ? constant(Obstacle.values(), now.getString("obstacle"))
             : old.obstacle(),
         ids(now, "voters", old.voters()),
-        ids(now, "cut", old.cut()),
-        ids(now, "ignored", old.ignored()));
+        new NodeState.Links(
+            ids(now, "cut", old.links().cut()), ids(now, "ignored", old.links().ignored())));
   }
 
   /// 0 if there is no timeout.

@@ -83,7 +83,7 @@ public final class NodeEvents {
 
   /// The process was paused or resumed.
   public void pauses(long nowMicros, boolean paused) {
-    if (loop != null && reported.paused() != paused) {
+    if (loop != null && reported.process().paused() != paused) {
       reported = reported.withProcess(true, paused);
       report(nowMicros, paused ? ProcessChange.PAUSES : ProcessChange.RESUMES, reported);
     }
@@ -94,7 +94,7 @@ public final class NodeEvents {
   /// @param cut the nodes to which it can send nothing
   /// @param ignored the nodes whose messages it drops
   public void links(long nowMicros, List<NodeId> cut, List<NodeId> ignored) {
-    if (!reported.cut().equals(cut) || !reported.ignored().equals(ignored)) {
+    if (!reported.links().cut().equals(cut) || !reported.links().ignored().equals(ignored)) {
       reported = reported.withCut(List.copyOf(cut), List.copyOf(ignored));
       if (known) {
         report(nowMicros, null, reported);
@@ -136,10 +136,10 @@ public final class NodeEvents {
   private boolean isNotable(Raft raft) {
     return raft.term() != reported.term()
         || raft.role() != reported.role()
-        || !Objects.equals(raft.leader(), reported.leader())
-        || !Objects.equals(raft.vote(), reported.vote())
+        || !Objects.equals(raft.leader(), reported.election().leader())
+        || !Objects.equals(raft.vote(), reported.election().vote())
         || !Objects.equals(raft.members(), members) // Usually the same object.
-        || (reported.role().campaigns() && !raft.votes().equals(reported.votes()));
+        || (reported.role().campaigns() && !raft.votes().equals(reported.election().votes()));
   }
 
   /// The reason why the node takes no writes, or null. The first one counts if there are several.
@@ -159,10 +159,10 @@ public final class NodeEvents {
 
   private boolean hasMoved(NodeLoop running) {
     Raft raft = running.raft();
-    return raft.commitIndex() != reported.commit()
-        || raft.last().index() != reported.last()
-        || running.applier().applied().index() != reported.applied()
-        || raft.snapshotIndex() != reported.snapshot()
+    return raft.commitIndex() != reported.log().commit()
+        || raft.last().index() != reported.log().last()
+        || running.applier().applied().index() != reported.log().applied()
+        || raft.snapshotIndex() != reported.log().snapshot()
         || !peers(raft).equals(reported.peers());
   }
 
@@ -177,10 +177,10 @@ public final class NodeEvents {
     NodeState before = reported;
     reported = state(running, nowMicros);
     boolean led = before.leads() && before.term() == reported.term();
-    if (led && raft.leads() && reported.commit() > before.commit()) {
+    if (led && raft.leads() && reported.log().commit() > before.log().commit()) {
       report(
           nowMicros,
-          new Event.Commits(reported.commit(), raft.holders(reported.commit())),
+          new Event.Commits(reported.log().commit(), raft.holders(reported.log().commit())),
           reported);
     } else if (!reported.equals(before)) {
       boolean isDamaged = led && !raft.leads() && raft.isDamaged();
@@ -258,25 +258,22 @@ public final class NodeEvents {
     Raft raft = running.raft();
     members = raft.members();
     return new NodeState(
-        reported.up(),
-        reported.paused(),
+        new NodeState.Process(reported.process().up(), reported.process().paused()),
         raft.role(),
         raft.term(),
-        raft.leader(),
-        raft.vote(),
-        raft.votes(),
+        new NodeState.Election(raft.leader(), raft.vote(), raft.votes()),
         timeout(raft, nowMicros),
-        log(raft),
-        raft.last().index(),
-        raft.commitIndex(),
-        running.applier().applied().index(),
-        raft.snapshotIndex(),
+        new NodeState.Log(
+            log(raft),
+            raft.last().index(),
+            raft.commitIndex(),
+            running.applier().applied().index(),
+            raft.snapshotIndex()),
         peers(raft),
         false,
         obstacle(running),
         List.copyOf(members.allVoters()),
-        reported.cut(),
-        reported.ignored());
+        new NodeState.Links(reported.links().cut(), reported.links().ignored()));
   }
 
   private Timeout timeout(Raft raft, long nowMicros) {
@@ -295,7 +292,7 @@ public final class NodeEvents {
   /// the first index and the last term are the same. A list that lacks the oldest terms stays
   /// correct while its first entry is in the log.
   private List<EntryId> log(Raft raft) {
-    List<EntryId> before = reported.log();
+    List<EntryId> before = reported.log().termStarts();
     boolean empty = raft.last().index() < raft.firstIndex();
     boolean same =
         !before.isEmpty()

@@ -4,73 +4,66 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a node's state that events contain.
 ///
-/// @param up whether its process runs. If not, the other fields have the values from before its
-///   end, except that the end of a real process heals the links that it has cut
-/// @param paused whether its process is paused
-/// @param leader the leader of `term` as far as this node knows, or null
-/// @param vote the candidate that has this node's vote in `term`, or null
-/// @param votes the nodes that vote for this candidate, or that have elected this leader
-/// @param log the first entry of each term in the log, or of the last [#TERMS_MAX] terms. Entries
-///   before the log are in a snapshot
-/// @param last the index of the last entry
-/// @param snapshot the last index in the newest snapshot, or 0
 /// @param peers a leader's indexes for the other members; empty in other roles
-/// @param unrecorded whether `log`, the indexes and the timeout may have changed after this state
-///   without an event. Real nodes report them only to readers
+/// @param unrecorded whether the log and the timeout may have changed after this state without an
+///   event. Real nodes report them only to readers
 /// @param obstacle the reason why this node takes no writes, or null
 /// @param voters the voters by the last configuration in the log; old and new ones if it is joint
-/// @param cut the nodes to which this one can send nothing
-/// @param ignored the nodes whose messages this one drops, because links were cut at this node
 public record NodeState(
-    boolean up,
-    boolean paused,
+    Process process,
     NodeRole role,
     long term,
-    @Nullable NodeId leader,
-    @Nullable NodeId vote,
-    List<NodeId> votes,
+    Election election,
     Timeout timeout,
-    List<EntryId> log,
-    long last,
-    long commit,
-    long applied,
-    long snapshot,
+    Log log,
     List<Peer> peers,
     boolean unrecorded,
     @Nullable Obstacle obstacle,
     List<NodeId> voters,
-    List<NodeId> cut,
-    List<NodeId> ignored) {
+    Links links) {
   /// More terms are of no use to a reader, and each state would keep them.
   static final int TERMS_MAX = 64;
 
   /// A node that has never run.
   public static final NodeState NEW =
       new NodeState(
-          false,
-          false,
+          new Process(false, false),
           NodeRole.FOLLOWER,
           0,
-          null,
-          null,
-          List.of(),
+          new Election(null, null, List.of()),
           Timeout.NONE,
-          List.of(),
-          0,
-          0,
-          0,
-          0,
+          new Log(List.of(), 0, 0, 0, 0),
           List.of(),
           false,
           null,
           List.of(),
-          List.of(),
-          List.of());
+          new Links(List.of(), List.of()));
+
+  /// @param up whether the process runs. If not, the state is that from before its end, except that
+  ///   the end of a real process heals the links that it has cut
+  public record Process(boolean up, boolean paused) {}
+
+  /// The election of the current term.
+  ///
+  /// @param leader the leader as far as this node knows, or null
+  /// @param vote the candidate that has this node's vote, or null
+  /// @param votes the nodes that vote for this candidate, or that have elected this leader
+  public record Election(@Nullable NodeId leader, @Nullable NodeId vote, List<NodeId> votes) {}
+
+  /// @param termStarts the first entry of each term in the log, or of the last [#TERMS_MAX] terms.
+  ///   Entries before the log are in a snapshot
+  /// @param last the index of the last entry
+  /// @param snapshot the last index in the newest snapshot, or 0
+  public record Log(
+      List<EntryId> termStarts, long last, long commit, long applied, long snapshot) {}
+
+  /// @param cut the nodes to which this one can send nothing
+  /// @param ignored the nodes whose messages this one drops, because links were cut at this node
+  public record Links(List<NodeId> cut, List<NodeId> ignored) {}
 
   /// The timeout after which a node campaigns, or a leader steps down because no majority answers.
   ///
@@ -89,85 +82,58 @@ public record NodeState(
 
   /// Whether the process runs and is not paused.
   public boolean answers() {
-    return up && !paused;
+    return process.up && !process.paused;
   }
 
-  /// The term of the entry at `index`; 0 if the log does not have the entry, or if `log` no longer
-  /// contains its term.
+  /// The term of the entry at `index`; 0 if the log does not have the entry, or if `termStarts` no
+  /// longer contains its term.
   public long termAt(long index) {
     long term = 0;
-    for (EntryId start : log) {
+    for (EntryId start : log.termStarts) {
       if (start.index() <= index) {
         term = start.term();
       }
     }
-    return index > last ? 0 : term;
+    return index > log.last ? 0 : term;
   }
 
   NodeState withProcess(boolean up, boolean paused) {
-    return copy(up, paused, timeout, last, unrecorded, cut, ignored);
+    return copy(new Process(up, paused), timeout, log, unrecorded, links);
   }
 
   NodeState withCut(List<NodeId> cut, List<NodeId> ignored) {
-    return copy(up, paused, timeout, last, unrecorded, cut, ignored);
+    return copy(process, timeout, log, unrecorded, new Links(cut, ignored));
   }
 
   NodeState withTimeout(Timeout timeout) {
-    return copy(up, paused, timeout, last, unrecorded, cut, ignored);
+    return copy(process, timeout, log, unrecorded, links);
   }
 
   /// The same state with a longer log.
   public NodeState withLast(long last) {
-    return copy(up, paused, timeout, last, unrecorded, cut, ignored);
+    Log longer = new Log(log.termStarts, last, log.commit, log.applied, log.snapshot);
+    return copy(process, timeout, longer, unrecorded, links);
   }
 
   NodeState withUnrecorded(boolean unrecorded) {
-    return copy(up, paused, timeout, last, unrecorded, cut, ignored);
+    return copy(process, timeout, log, unrecorded, links);
   }
 
   private NodeState copy(
-      boolean up,
-      boolean paused,
-      Timeout timeout,
-      long last,
-      boolean unrecorded,
-      List<NodeId> cut,
-      List<NodeId> ignored) {
+      Process process, Timeout timeout, Log log, boolean unrecorded, Links links) {
     return new NodeState(
-        up,
-        paused,
-        role,
-        term,
-        leader,
-        vote,
-        votes,
-        timeout,
-        log,
-        last,
-        commit,
-        applied,
-        snapshot,
-        peers,
-        unrecorded,
-        obstacle,
-        voters,
-        cut,
-        ignored);
+        process, role, term, election, timeout, log, peers, unrecorded, obstacle, voters, links);
   }
 
   /// Whether at most the log, indexes and timeouts differ.
   boolean equalsExceptLogAndTimeout(NodeState other) {
-    return up == other.up
-        && paused == other.paused
+    return process.equals(other.process)
         && term == other.term
         && role == other.role
-        && Objects.equals(leader, other.leader)
-        && Objects.equals(vote, other.vote)
-        && votes.equals(other.votes)
+        && election.equals(other.election)
         && unrecorded == other.unrecorded
         && obstacle == other.obstacle
         && voters.equals(other.voters)
-        && cut.equals(other.cut)
-        && ignored.equals(other.ignored);
+        && links.equals(other.links);
   }
 }

@@ -1,6 +1,6 @@
 package io.raftctl.node.snapshot;
 
-import io.raftctl.api.health.Duty;
+import io.raftctl.health.Duty;
 import io.raftctl.node.duties.DutyState;
 import io.raftctl.node.space.FreeSpace;
 import io.raftctl.node.space.SpacePolicy;

@@ -1,7 +1,7 @@
 package io.raftctl.node.snapshot;
 
 import io.raftctl.api.NodeLog;
-import io.raftctl.api.health.Duty;
+import io.raftctl.health.Duty;
 import io.raftctl.node.duties.Duties;
 import io.raftctl.node.duties.DutyState;
 import io.raftctl.node.values.ValueStore;

@@ -1,6 +1,6 @@
 package io.raftctl.node.space;
 
-import io.raftctl.api.health.DiskMargin;
+import io.raftctl.health.DiskMargin;
 import io.raftctl.node.values.ValueOptions;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.ReserveFile;

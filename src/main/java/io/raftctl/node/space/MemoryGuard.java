@@ -1,5 +1,6 @@
 package io.raftctl.node.space;
 
+import io.raftctl.health.HeapMargin;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Input;
@@ -11,20 +12,14 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// Prevents a node from storing more than its memory holds. Owned by the loop's thread.
-/// - **Memory is short** when two thirds of it are in use. A leader then refuses all commands
-///   except those that free some. The rest is for entries in progress, for these commands, and for
-///   a restart.
+/// - **Memory is short** at the [HeapMargin]. A leader then refuses all commands except those that
+///   free some.
 /// - **Memory is full** when nine tenths are in use. All nodes hold the same data, so this happens
 ///   to a node that has less memory than its leader. It then acts as if its disk were full: it
 ///   accepts no more commands from the leader, and its answers to heartbeats say so.
 /// - **The quota of the state** has the same effect as short memory once the state has reached it,
 ///   until a tenth of it is free again.
 public final class MemoryGuard {
-  private static final int SHORT_PERMILLE = 660;
-
-  /// Lower, so that a node at the limit does not switch back and forth.
-  private static final int ENOUGH_PERMILLE = 600;
-
   private static final int FULL_PERMILLE = 900;
 
   private static final int QUOTA_PERMILLE = 1000;
@@ -104,7 +99,7 @@ public final class MemoryGuard {
 
   private void sampleHeap() {
     int used = memory.usedPermille();
-    heapIsShort = used >= (heapIsShort ? ENOUGH_PERMILLE : SHORT_PERMILLE);
+    heapIsShort = used >= 10 * (heapIsShort ? HeapMargin.RESUME_PERCENT : HeapMargin.STOP_PERCENT);
     isFull = used >= FULL_PERMILLE;
   }
 

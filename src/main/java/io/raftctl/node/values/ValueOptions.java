@@ -1,6 +1,6 @@
 package io.raftctl.node.values;
 
-import io.raftctl.api.health.DiskMargin;
+import io.raftctl.health.DiskMargin;
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.store.history.BlockOptions;
 

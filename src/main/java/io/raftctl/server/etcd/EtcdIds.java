@@ -6,7 +6,7 @@ import io.raftctl.node.Node;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.CallHeaders;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 
 /// The numbers that stand for names in etcd's protocol, and the headers of this node's replies.
 /// Clients compare the ids in the headers to see which node they are connected to.
@@ -15,7 +15,7 @@ public final class EtcdIds {
   private final long clusterId;
   private final long memberId;
 
-  public EtcdIds(ServedNode served) {
+  public EtcdIds(LocalMember served) {
     this.node = served.node();
     this.clusterId = CallHeaders.hash("cluster " + served.cluster());
     this.memberId = ofMember(served.id());

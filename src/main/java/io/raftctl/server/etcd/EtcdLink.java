@@ -31,7 +31,7 @@ import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.PeerChannels;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.store.EventSearch;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.ValueSearch;
@@ -50,12 +50,12 @@ import org.jspecify.annotations.Nullable;
 /// Passes requests on to the leader in the protocol of etcd, which nodes of every release with
 /// revisions understand.
 public final class EtcdLink implements LeaderLink {
-  private final ServedNode served;
+  private final LocalMember served;
   private final PeerChannels channels;
   private final IoThread io;
   private final PutBatches batches;
 
-  public EtcdLink(ServedNode served, PeerChannels channels, IoThread io) {
+  public EtcdLink(LocalMember served, PeerChannels channels, IoThread io) {
     this.served = served;
     this.channels = channels;
     this.io = io;

@@ -11,7 +11,7 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.AdminService;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
@@ -43,11 +43,11 @@ public final class HealthProbe {
     }
   }
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final StoreService store;
   private final AdminService admin;
 
-  public HealthProbe(ServedNode served, StoreService store, AdminService admin) {
+  public HealthProbe(LocalMember served, StoreService store, AdminService admin) {
     this.served = served;
     this.store = store;
     this.admin = admin;

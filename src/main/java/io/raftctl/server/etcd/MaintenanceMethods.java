@@ -26,7 +26,7 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.AdminService;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.ReadMemory;
@@ -41,14 +41,14 @@ import java.util.concurrent.CompletableFuture;
 public final class MaintenanceMethods {
   private static final Duration TRANSFER_MAX = Duration.ofSeconds(4);
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final StoreService store;
   private final AdminService admin;
   private final EtcdIds ids;
   private final EtcdSettings settings;
 
   public MaintenanceMethods(
-      ServedNode served,
+      LocalMember served,
       StoreService store,
       AdminService admin,
       EtcdIds ids,
@@ -93,16 +93,16 @@ public final class MaintenanceMethods {
                 store.shownBytesMax(settings.quotaBytes(), Runtime.getRuntime().maxMemory()))
             .setDbSize(bytesInUse + store.unusedBytes())
             .setDbSizeInUse(bytesInUse)
-            .setRaftIndex(now.commitIndex())
+            .setRaftIndex(now.log().commitIndex())
             .setRaftTerm(now.term())
-            .setRaftAppliedIndex(now.appliedIndex())
+            .setRaftAppliedIndex(now.log().appliedIndex())
             .setIsLearner(now.members().staysLearner(now.id()));
     if (now.leader() == null) {
       reply.addErrors("etcdserver: no leader");
     } else {
       reply.setLeader(EtcdIds.ofMember(now.leader()));
     }
-    boolean isFull = now.diskFull() || now.memoryFull();
+    boolean isFull = now.obstacles().diskFull() || now.obstacles().memoryFull();
     for (long member : isFull ? keys.alarms().plus(EtcdIds.ofMember(now.id())) : keys.alarms()) {
       reply.addErrors("memberID:" + Long.toUnsignedString(member) + " alarm:NOSPACE ");
     }
@@ -156,7 +156,8 @@ public final class MaintenanceMethods {
 
   private List<Long> fullMembers() {
     return admin.cluster().join().reports().stream()
-        .filter(node -> node.details().diskFull() || node.details().memoryFull())
+        .filter(
+            node -> node.details().storage().diskFull() || node.details().storage().memoryFull())
         .map(node -> EtcdIds.ofMember(new NodeId(node.id())))
         .toList();
   }

@@ -18,9 +18,9 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.HealthService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.statemachine.exec.Replies;
 import io.raftctl.transport.Link;
 import java.util.Arrays;
@@ -29,11 +29,11 @@ import java.util.List;
 /// The methods for operators and for other nodes ([PeerAdmin]).
 public final class AdminMethods {
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final MemberService members;
   private final HealthService health;
 
-  public AdminMethods(ServedNode served, MemberService members, HealthService health) {
+  public AdminMethods(LocalMember served, MemberService members, HealthService health) {
     WireStatus.load();
     this.served = served;
     this.members = members;

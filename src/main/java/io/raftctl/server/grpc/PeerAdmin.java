@@ -8,7 +8,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.health.NodeHealth;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.BlockRequest;
 import io.raftctl.proto.v1.ChangeMembersRequest;
@@ -22,9 +22,9 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerChannels.NoAnswerException;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.Peers;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -53,11 +53,11 @@ public final class PeerAdmin implements Peers, AutoCloseable {
   private static final Duration CHANGE_MAX = Duration.ofSeconds(3);
   private static final Duration MEMBERS_MAX = Duration.ofSeconds(5);
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final PeerChannels channels;
   private final Set<NodeId> silent = ConcurrentHashMap.newKeySet();
 
-  public PeerAdmin(ServedNode served, IoThread io) {
+  public PeerAdmin(LocalMember served, IoThread io) {
     this.served = served;
     this.channels = new PeerChannels(io, served.credentials().identity());
   }
@@ -169,8 +169,8 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     ChangeMembersRequest.Builder request =
         ChangeMembersRequest.newBuilder()
             .setCluster(served.cluster())
-            .addAllPromote(ServedNode.texts(change.promote()))
-            .addAllRemove(ServedNode.texts(change.remove()))
+            .addAllPromote(LocalMember.texts(change.promote()))
+            .addAllRemove(LocalMember.texts(change.remove()))
             .setVote(change.vote())
             .setIncarnation(incarnation)
             .setPassedOn(true);

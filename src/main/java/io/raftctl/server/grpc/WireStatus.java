@@ -5,9 +5,9 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.Json;
-import io.raftctl.api.health.Measurements;
-import io.raftctl.api.health.NodeHealth;
 import io.raftctl.api.status.NodeReport;
+import io.raftctl.health.Measurements;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
@@ -33,9 +33,9 @@ final class WireStatus {
   static StatusReply encode(NodeReport report) {
     NodeReport.Details details = report.details();
     return StatusReply.newBuilder()
-        .setCluster(details.cluster())
+        .setCluster(details.names().cluster())
         .setId(report.id())
-        .setAddress(details.address())
+        .setAddress(details.names().address())
         .setRole(report.role().text())
         .setState(details.state())
         .setTerm(report.term())
@@ -46,21 +46,21 @@ final class WireStatus {
         .setLastTerm(report.lastTerm())
         .setBlocked(report.blocked())
         .addAllBlockedLinks(report.blockedLinks())
-        .setFirstIndex(details.firstIndex())
-        .setSnapshotIndex(details.snapshotIndex())
+        .setFirstIndex(details.storage().firstIndex())
+        .setSnapshotIndex(details.storage().snapshotIndex())
         .setProgram(details.program())
-        .setDamage(details.damage())
-        .setDiskFull(details.diskFull())
-        .setMemoryFull(details.memoryFull())
-        .setRejoining(details.awaitedTerms() != null)
-        .addAllAwaitedTerms(Objects.requireNonNullElse(details.awaitedTerms(), List.of()))
-        .addAllMembersWithOldFormats(details.membersWithOldFormats())
-        .setFormats(Objects.requireNonNullElse(details.formats(), 0L).intValue())
-        .addAllUndropped(details.undropped())
-        .setDroppedByFault(details.droppedByFault())
-        .putAllRoundTripMicros(details.roundTripMicros())
-        .setName(details.name())
-        .addAllClientUrls(details.clientUrls())
+        .setDamage(details.storage().damage())
+        .setDiskFull(details.storage().diskFull())
+        .setMemoryFull(details.storage().memoryFull())
+        .setRejoining(details.storage().awaitedTerms() != null)
+        .addAllAwaitedTerms(Objects.requireNonNullElse(details.storage().awaitedTerms(), List.of()))
+        .addAllMembersWithOldFormats(details.formats().membersWithOldFormats())
+        .setFormats(Objects.requireNonNullElse(details.formats().newest(), 0L).intValue())
+        .addAllUndropped(details.links().undropped())
+        .setDroppedByFault(details.links().droppedByFault())
+        .putAllRoundTripMicros(details.links().roundTripMicros())
+        .setName(details.names().name())
+        .addAllClientUrls(details.names().clientUrls())
         .setMaxRequestBytes(details.commandBytesMax())
         .addAllConflicts(details.conflicts())
         .build();
@@ -90,23 +90,22 @@ final class WireStatus {
         reply.getBlocked(),
         new TreeSet<>(reply.getBlockedLinksList()),
         new NodeReport.Details(
-            reply.getCluster(),
-            reply.getAddress(),
+            new NodeReport.Names(
+                reply.getCluster(), reply.getAddress(), reply.getName(), reply.getClientUrlsList()),
             reply.getState(),
-            reply.getFirstIndex(),
-            reply.getSnapshotIndex(),
+            new NodeReport.Storage(
+                reply.getFirstIndex(),
+                reply.getSnapshotIndex(),
+                reply.getDamage(),
+                reply.getDiskFull(),
+                reply.getMemoryFull(),
+                reply.getRejoining() ? reply.getAwaitedTermsList() : null),
             reply.getProgram(),
-            reply.getDamage(),
-            reply.getDiskFull(),
-            reply.getMemoryFull(),
-            reply.getRejoining() ? reply.getAwaitedTermsList() : null,
-            reply.getMembersWithOldFormatsList(),
-            (long) reply.getFormats(),
-            reply.getUndroppedList(),
-            reply.getDroppedByFault(),
-            new TreeMap<>(reply.getRoundTripMicrosMap()),
-            reply.getName(),
-            reply.getClientUrlsList(),
+            new NodeReport.Formats((long) reply.getFormats(), reply.getMembersWithOldFormatsList()),
+            new NodeReport.Links(
+                reply.getUndroppedList(),
+                reply.getDroppedByFault(),
+                new TreeMap<>(reply.getRoundTripMicrosMap())),
             CommandSize.limit(reply.getMaxRequestBytes()),
             reply.getConflictsList()));
   }

@@ -98,9 +98,9 @@ public final class LocalEvents implements EventSource {
         return;
       }
       reportedTerm = status.term();
-      long commitIndex = node.status().commitIndex();
+      long commitIndex = node.status().log().commitIndex();
       try {
-        long first = Math.max(status.firstIndex(), commitIndex - ENTRIES_MAX + 1);
+        long first = Math.max(status.log().firstIndex(), commitIndex - ENTRIES_MAX + 1);
         for (Entry entry : node.committed(first)) {
           Event.Holds held = new Event.Holds(entry.id(), EntryStart.of(entry));
           events.add(new Event(atMicros, id, held, null));

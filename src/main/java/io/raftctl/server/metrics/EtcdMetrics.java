@@ -7,7 +7,7 @@ import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.EtcdIds;
 import io.raftctl.server.etcd.EtcdSettings;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.transport.MessageCounts.OfPeer;
 import java.util.List;
@@ -17,14 +17,14 @@ import java.util.function.BiConsumer;
 final class EtcdMetrics {
   private static final String METHOD = "grpc_type,grpc_service,grpc_method";
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final StoreService store;
   private final EtcdSettings settings;
   private final RequestReports requests;
   private final Connections connections;
 
   EtcdMetrics(
-      ServedNode served,
+      LocalMember served,
       StoreService store,
       EtcdSettings settings,
       RequestReports requests,
@@ -63,15 +63,17 @@ final class EtcdMetrics {
         "Entries that are not applied",
         () -> {
           NodeStatus now = status();
-          return Math.max(0, now.lastIndex() - now.appliedIndex());
+          return Math.max(0, now.log().lastIndex() - now.log().appliedIndex());
         });
     // Etcd has these two as gauges. The library adds `_total` only to the names of counters.
     table.counter(
         "etcd_server_proposals_committed",
         "The last committed entry",
-        () -> status().commitIndex());
+        () -> status().log().commitIndex());
     table.counter(
-        "etcd_server_proposals_applied", "The last applied entry", () -> status().appliedIndex());
+        "etcd_server_proposals_applied",
+        "The last applied entry",
+        () -> status().log().appliedIndex());
     table.gauge(
         "etcd_server_quota_backend_bytes",
         "The size at which writes are refused",

@@ -11,7 +11,7 @@ import io.raftctl.server.NodeServices;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.EtcdSettings;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.StoreService;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics {
   public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-  private final ServedNode served;
+  private final LocalMember served;
 
   private final NodeServices services;
   private final EtcdSettings settings;
@@ -41,7 +41,7 @@ public final class NodeMetrics {
   private @Nullable MetricTable registered;
 
   public NodeMetrics(
-      ServedNode served,
+      LocalMember served,
       NodeServices services,
       EtcdSettings settings,
       NodeCertificates certificates,
@@ -115,27 +115,31 @@ public final class NodeMetrics {
     table.histogram(
         "raftctl_log_sync_duration_seconds", "Fsyncs of the write-ahead log", counters.syncs());
     table.gauge("raftctl_term", "The current term", () -> status().term());
-    table.gauge("raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
-    table.gauge("raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
-    table.gauge("raftctl_last_index", "The last entry of the log", () -> status().lastIndex());
-    table.gauge("raftctl_first_index", "The first entry of the log", () -> status().firstIndex());
+    table.gauge(
+        "raftctl_commit_index", "The last committed entry", () -> status().log().commitIndex());
+    table.gauge(
+        "raftctl_applied_index", "The last applied entry", () -> status().log().appliedIndex());
+    table.gauge(
+        "raftctl_last_index", "The last entry of the log", () -> status().log().lastIndex());
+    table.gauge(
+        "raftctl_first_index", "The first entry of the log", () -> status().log().firstIndex());
     table.gauge(
         "raftctl_snapshot_index",
         "The last entry in the newest snapshot",
-        () -> status().snapshotIndex());
+        () -> status().log().snapshotIndex());
     table.gauge(
         "raftctl_damaged_entries",
         "Corrupt entries that are not repaired",
-        () -> status().damage().entries());
+        () -> status().obstacles().damage().entries());
     table.counter(
         "raftctl_repaired_entries",
         "Corrupt entries that were repaired",
-        () -> status().damage().repaired());
+        () -> status().obstacles().damage().repaired());
     registerRoom(table);
     table.gauge(
         "raftctl_rejoining",
         "1 if the node has lost its term and vote, and takes no part in votes and commits",
-        () -> status().awaitedTerms() == null ? 0 : 1);
+        () -> status().obstacles().awaitedTerms() == null ? 0 : 1);
     table.gauge(
         "raftctl_blocked",
         "1 if all links of the node are blocked",
@@ -228,11 +232,11 @@ public final class NodeMetrics {
     table.gauge(
         "raftctl_disk_full",
         "1 if the disk is full, and the node takes no commands",
-        () -> status().diskFull() ? 1 : 0);
+        () -> status().obstacles().diskFull() ? 1 : 0);
     table.gauge(
         "raftctl_memory_full",
         "1 if memory is full or at its quota, and the node takes at most commands that free memory",
-        () -> status().memoryFull() ? 1 : 0);
+        () -> status().obstacles().memoryFull() ? 1 : 0);
   }
 
   private long ofValues(ToLongFunction<ValueStore> figure) {

@@ -20,9 +20,9 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.AdminService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenService;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.statemachine.access.AccessToken;
@@ -40,14 +40,14 @@ public final class AdminRoutes {
 
   private static final Duration TOKEN_LIFETIME_MAX = Duration.ofDays(3650);
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final AdminService admin;
   private final MemberService members;
   private final TokenService tokens;
   private final NodeLog log;
 
   public AdminRoutes(
-      ServedNode served,
+      LocalMember served,
       AdminService admin,
       MemberService members,
       TokenService tokens,
@@ -113,7 +113,7 @@ public final class AdminRoutes {
     Long waitMillis = request.number("waitMillis", 0, Limits.LOG_WAIT_MAX.toMillis());
     Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
     // A client that waits for its first entry holds no memory meanwhile.
-    if (from > served.node().status().commitIndex()) {
+    if (from > served.node().status().log().commitIndex()) {
       byte[] newest = logLines(caller, from, wait);
       if (newest.length <= Budget.SMALL_BYTES) {
         return new RouteResponse(200, "application/x-ndjson", newest);

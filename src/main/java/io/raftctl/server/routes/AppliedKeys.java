@@ -7,7 +7,7 @@ import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
@@ -25,10 +25,10 @@ public final class AppliedKeys {
   private static final int TEXT_BYTES_MAX = 100;
   private static final Duration PEER_TIME_MAX = Duration.ofSeconds(1);
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final StoreService store;
 
-  public AppliedKeys(ServedNode served, StoreService store) {
+  public AppliedKeys(LocalMember served, StoreService store) {
     this.served = served;
     this.store = store;
   }
@@ -46,7 +46,7 @@ public final class AppliedKeys {
           caller,
           PEER_TIME_MAX);
     }
-    long appliedIndex = served.node().status().appliedIndex(); // The keys are not older.
+    long appliedIndex = served.node().status().log().appliedIndex(); // The keys are not older.
     KeySpace keys = store.localKeys();
     List<JsonObject> first = new ArrayList<>();
     for (Iterator<KeyValue> all = keys.pairs(KeyRange.ALL).iterator();

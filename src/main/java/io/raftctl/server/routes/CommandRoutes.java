@@ -19,7 +19,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -35,10 +35,10 @@ import java.util.concurrent.CompletableFuture;
 
 /// The routes for commands of the state machine (docs/use/http.md).
 public final class CommandRoutes {
-  private final ServedNode served;
+  private final LocalMember served;
   private final CommandService commands;
 
-  public CommandRoutes(ServedNode served, CommandService commands) {
+  public CommandRoutes(LocalMember served, CommandService commands) {
     this.served = served;
     this.commands = commands;
   }
@@ -111,7 +111,7 @@ public final class CommandRoutes {
       NodeStatus status = served.node().status();
       Long contact = status.leaderContactNanos();
       Long silentMillis = contact == null ? null : (System.nanoTime() - contact) / 1_000_000;
-      fields.put("commitIndex", Math.max(status.commitIndex(), done.id().index()));
+      fields.put("commitIndex", Math.max(status.log().commitIndex(), done.id().index()));
       fields.put("leaderSilentMillis", status.leads() ? Long.valueOf(0) : silentMillis);
     }
     return ReplyBody.response(fields, done.reply(), Map.of());

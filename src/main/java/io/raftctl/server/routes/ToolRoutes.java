@@ -3,21 +3,21 @@ package io.raftctl.server.routes;
 import static io.raftctl.server.http.HttpProblems.line;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.health.DutyReport;
+import io.raftctl.health.DutyReport;
 import io.raftctl.node.Lifecycle;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import java.util.List;
 import java.util.Optional;
 
 /// The routes for tools and probes on the operators' port. Most answer with one line of text.
 public final class ToolRoutes {
-  private final ServedNode served;
+  private final LocalMember served;
 
-  public ToolRoutes(ServedNode served) {
+  public ToolRoutes(LocalMember served) {
     this.served = served;
   }
 
@@ -56,9 +56,11 @@ public final class ToolRoutes {
       if (obstacle.isPresent()) {
         return line(503, "this node " + obstacle.get().text() + damage);
       }
-      String disk = status.diskFull() ? "; the disk of this node is full" : "";
+      String disk = status.obstacles().diskFull() ? "; the disk of this node is full" : "";
       String memory =
-          status.memoryFull() ? "; the memory of this node is full or at its quota" : "";
+          status.obstacles().memoryFull()
+              ? "; the memory of this node is full or at its quota"
+              : "";
       return line(200, "ok, node " + status.leader() + " leads" + disk + memory + damage);
     }
     String activity = "this node " + lifecycle.state().activity();
@@ -70,6 +72,6 @@ public final class ToolRoutes {
         : line(
             503,
             "node %s leads, and %s: it has applied %d entries"
-                .formatted(status.leader(), activity, status.appliedIndex()));
+                .formatted(status.leader(), activity, status.log().appliedIndex()));
   }
 }

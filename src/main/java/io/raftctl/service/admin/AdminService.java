@@ -41,19 +41,19 @@ public final class AdminService {
 
   private static final long LOG_POLL_MILLIS = 20;
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final Admission admission;
   private final Peers peers;
   private final Background background;
 
-  public AdminService(ServedNode served, Admission admission, Peers peers, Background background) {
+  public AdminService(LocalMember served, Admission admission, Peers peers, Background background) {
     this.served = served;
     this.admission = admission;
     this.peers = peers;
     this.background = background;
   }
 
-  public ServedNode served() {
+  public LocalMember served() {
     return served;
   }
 
@@ -96,7 +96,7 @@ public final class AdminService {
     Map<String, String> addresses = new LinkedHashMap<>();
     served.members().forEach((node, address) -> addresses.put(node.value(), address.toString()));
     // While this node loads its data, it knows only the addresses of the members.
-    List<String> voters = ServedNode.texts(served.node().status().members().voters());
+    List<String> voters = LocalMember.texts(served.node().status().members().voters());
     TreeSet<String> voting = new TreeSet<>(voters.isEmpty() ? addresses.keySet() : voters);
     return ClusterStatus.of(served.cluster(), addresses, new Observation(voting, reports, silent));
   }
@@ -113,7 +113,8 @@ public final class AdminService {
   public boolean isFull(NodeId node) {
     NodeReport report =
         node.equals(served.id()) ? served.report() : peers.status(node).join().report();
-    return report != null && (report.details().diskFull() || report.details().memoryFull());
+    return report != null
+        && (report.details().storage().diskFull() || report.details().storage().memoryFull());
   }
 
   /// Transfers the leadership, if this node leads.
@@ -155,22 +156,24 @@ public final class AdminService {
   public List<Entry> log(Caller caller, long from, Duration wait) throws InterruptedException {
     Node node = served.node();
     long deadline = System.nanoTime() + wait.toNanos();
-    while ((node.status().appliedIndex() < from || !node.lifecycle().hasCaughtUp())
+    while ((node.status().log().appliedIndex() < from || !node.lifecycle().hasCaughtUp())
         && System.nanoTime() < deadline) {
       Thread.sleep(LOG_POLL_MILLIS);
     }
     NodeStatus now = node.status();
-    if (from < now.firstIndex()) {
+    if (from < now.log().firstIndex()) {
       throw new RequestException(
           ErrorCode.NOT_FOUND,
           "the log of node %s begins with entry %d; earlier entries are in a snapshot"
-              .formatted(served.id(), now.firstIndex()),
-          "use from=" + now.firstIndex() + " on");
+              .formatted(served.id(), now.log().firstIndex()),
+          "use from=" + now.log().firstIndex() + " on");
     }
     // If the client waits and entry `from` is applied, later entries that are not applied yet are
     // left for its next request. They do not show yet whether their commands were run.
     long last =
-        wait.isPositive() && from <= now.appliedIndex() ? now.appliedIndex() : Long.MAX_VALUE;
+        wait.isPositive() && from <= now.log().appliedIndex()
+            ? now.log().appliedIndex()
+            : Long.MAX_VALUE;
     try {
       List<Entry> entries = node.committed(from);
       if (!entries.isEmpty()) {

@@ -95,7 +95,7 @@ public final class FaultControl {
     return new BlockedLinks(
         faults.blocked(),
         faults.links().stream().map(Link::toString).toList(),
-        packets == null ? List.of() : ServedNode.texts(packets.unfiltered()));
+        packets == null ? List.of() : LocalMember.texts(packets.unfiltered()));
   }
 
   /// Refuses requests if the node was started without `--faults`.

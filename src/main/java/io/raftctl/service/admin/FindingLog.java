@@ -1,9 +1,9 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.NodeLog;
-import io.raftctl.api.health.HealthFinding;
-import io.raftctl.api.health.NodeFindings;
-import io.raftctl.api.health.NodeHealth;
+import io.raftctl.health.HealthFinding;
+import io.raftctl.health.NodeFindings;
+import io.raftctl.health.NodeHealth;
 import java.util.Set;
 import java.util.TreeSet;
 

@@ -1,9 +1,9 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.NodeLog;
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.DutyReport;
-import io.raftctl.api.health.NodeHealth;
+import io.raftctl.health.Duty;
+import io.raftctl.health.DutyReport;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.raft.NodeId;
@@ -70,8 +70,8 @@ public final class Handover {
   }
 
   private static boolean canLead(NodeHealth voter) {
-    return !voter.status().details().diskFull()
-        && !voter.status().details().memoryFull()
+    return !voter.status().details().storage().diskFull()
+        && !voter.status().details().storage().memoryFull()
         && Stream.of(Duty.RUN, Duty.APPEND, Duty.FOLLOW, Duty.RUN_PROGRAM)
             .noneMatch(voter.measurements()::reports);
   }

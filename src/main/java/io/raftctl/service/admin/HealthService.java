@@ -1,9 +1,9 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.Build;
-import io.raftctl.api.health.ClusterHealth;
-import io.raftctl.api.health.Measurements;
-import io.raftctl.api.health.NodeHealth;
+import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.Measurements;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.snapshot.SnapshotSaver;
@@ -33,14 +33,14 @@ public final class HealthService {
     CompletableFuture<Optional<NodeHealth>> ask(NodeId node);
   }
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final PeerHealth peers;
   private final long quotaBytes;
   private final LongSupplier retransmittedPercent;
   private final Supplier<List<Measurements.Certificate>> certificates;
 
   public HealthService(
-      ServedNode served,
+      LocalMember served,
       PeerHealth peers,
       long quotaBytes,
       LongSupplier retransmittedPercent,
@@ -101,8 +101,8 @@ public final class HealthService {
         new Measurements(
             Build.version(),
             now.toEpochMilli(),
-            ServedNode.texts(members.voters()),
-            ServedNode.texts(members.outgoing()),
+            LocalMember.texts(members.voters()),
+            LocalMember.texts(members.outgoing()),
             !keys.alarms().isEmpty(),
             node.duties().reports(),
             space,

@@ -65,7 +65,7 @@ public final class MemberService {
           new Members.Member(
               node.value(), address == null ? null : address.toString(), kind(members, node)));
     }
-    return new Members(cluster, all, ServedNode.texts(members.removed()));
+    return new Members(cluster, all, LocalMember.texts(members.removed()));
   }
 
   private static Members.Kind kind(Configuration members, NodeId node) {
@@ -188,7 +188,7 @@ public final class MemberService {
       // The log already has the requested members. An entry that is not committed may still go.
       return completedFuture(
           isSettled(now)
-              ? new Answer.Done(new EntryId(now.term(), now.commitIndex()), Reply.ok(""))
+              ? new Answer.Done(new EntryId(now.term(), now.log().commitIndex()), Reply.ok(""))
               : new Answer.Unavailable("another change of the members is in progress"));
     }
     long deadline = background.nanos() + timeout.toNanos();

@@ -21,17 +21,17 @@ import java.util.concurrent.CompletableFuture;
 /// be reached use it, or when the time of the request is over.
 public final class TokenService {
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final CommandService commands;
   private final AdminService admin;
 
-  public TokenService(ServedNode served, CommandService commands, AdminService admin) {
+  public TokenService(LocalMember served, CommandService commands, AdminService admin) {
     this.served = served;
     this.commands = commands;
     this.admin = admin;
   }
 
-  public ServedNode served() {
+  public LocalMember served() {
     return served;
   }
 

@@ -1,7 +1,7 @@
 package io.raftctl.service.lifecycle;
 
 import io.raftctl.api.NodeLog;
-import io.raftctl.api.health.NodeHealth;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.node.Node;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
@@ -13,9 +13,9 @@ import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.FindingLog;
 import io.raftctl.service.admin.Handover;
 import io.raftctl.service.admin.HealthService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.Peers;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenExpiry;
 import io.raftctl.service.admin.TokenService;
 import io.raftctl.service.admin.UserService;
@@ -60,7 +60,7 @@ public final class AssembledServices {
   public record Environment(
       Peers peers, LeaderLink link, Background background, LongSupplier random, NodeLog log) {}
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final Peering peering;
   private final HealthService health;
   private final Settings settings;
@@ -80,7 +80,7 @@ public final class AssembledServices {
   private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
 
   public AssembledServices(
-      ServedNode served,
+      LocalMember served,
       Peering peering,
       HealthService health,
       Settings settings,

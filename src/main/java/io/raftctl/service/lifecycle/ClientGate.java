@@ -52,7 +52,7 @@ final class ClientGate {
     return switch (node.lifecycle().state()) {
       case LOADING -> true;
       case EMPTY, INITIALIZING, CATCHING_UP ->
-          now.leader() != null && !now.diskFull() && !now.memoryFull();
+          now.leader() != null && !now.obstacles().diskFull() && !now.obstacles().memoryFull();
       case AWAITING_VOTE, SERVING, STOPPING, HALTED -> false;
     };
   }

@@ -57,7 +57,10 @@ record Exclusion(
       case EXCLUDED, OUTDATED, DUPLICATE -> true;
       // A node of an earlier release also says this to the members of other clusters.
       case LOST_DISK ->
-          self != null && !self.isRecorded() && !self.mayRejoin() && !status.damage().any();
+          self != null
+              && !self.isRecorded()
+              && !self.mayRejoin()
+              && !status.obstacles().damage().any();
       case OTHER_CLUSTER, OTHER_HISTORY, UNKNOWN_NODE, WRONG_RECEIVER, UNDECIDED, OTHER -> false;
     };
   }

@@ -220,7 +220,7 @@ public final class PeerAdmission implements PeerCheck {
     NodeIdentity identity = sender.identity();
     if (identity == null
         || self.cluster().isFounded()
-        || status.damage().any()
+        || status.obstacles().damage().any()
         || !identity.recordsOther(self.id(), self.incarnation())) {
       return null;
     }

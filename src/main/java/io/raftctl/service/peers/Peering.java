@@ -194,7 +194,7 @@ public final class Peering implements PeerConnections.Observer {
   /// A short wait is part of each founding, and is not reported.
   private Optional<String> lastingObstacle() {
     return Optional.ofNullable(founding.obstacle())
-        .filter(_ -> isLeaderless() && !local.status().damage().any())
+        .filter(_ -> isLeaderless() && !local.status().obstacles().damage().any())
         .map(obstacle -> "founds no cluster, because " + obstacle);
   }
 

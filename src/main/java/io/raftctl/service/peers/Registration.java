@@ -103,7 +103,7 @@ final class Registration {
   /// disk has lost an entry, or the snapshot before it, the log may be out of date, so a request is
   /// needed.
   private boolean known(NodeStatus status, boolean isLeaderless) {
-    if (status.damage().any()) {
+    if (status.obstacles().damage().any()) {
       return false;
     }
     Configuration members = status.members();
@@ -187,7 +187,7 @@ final class Registration {
   /// Whether this node may be a member. If its disk has lost entries, one of them may have added
   /// it.
   private boolean mayBeMember(NodeStatus status) {
-    return status.members().contains(settings.id()) || status.damage().any();
+    return status.members().contains(settings.id()) || status.obstacles().damage().any();
   }
 
   /// Logs why the request failed, unless this node only suspects that its address has changed.
@@ -197,7 +197,7 @@ final class Registration {
         problem.kind() == RefusalKind.OTHER_HISTORY && settings.join().contains(asked);
     boolean sure =
         isWrongJoin
-            || status.damage().any()
+            || status.obstacles().damage().any()
             || !members.contains(settings.id())
             || members.addresses().containsKey(settings.id());
     if (sure) {

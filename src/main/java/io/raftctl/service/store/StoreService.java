@@ -3,6 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
 import io.raftctl.api.NodeLog;
+import io.raftctl.health.HeapMargin;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.snapshot.SnapshotSaver;
@@ -162,7 +163,7 @@ public final class StoreService {
     KeySpace keys = localKeys();
     return quotaBytes < Long.MAX_VALUE
         ? quotaBytes
-        : heapBytes / 3 * 2 + Math.max(0, keys.bytes() - keys.heapBytes());
+        : HeapMargin.usedBytesMax(heapBytes) + Math.max(0, keys.bytes() - keys.heapBytes());
   }
 
   /// A check for each piece of a long reply with these keys. It throws a [RequestException] once

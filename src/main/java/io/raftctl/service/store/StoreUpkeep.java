@@ -68,7 +68,8 @@ public final class StoreUpkeep {
     }
     // As in etcd, only an operator makes room under the quota.
     boolean isShort =
-        keys.heapBytes() > share(HEAP_PERCENT_MAX) || (status.memoryFull() && !isAtQuota);
+        keys.heapBytes() > share(HEAP_PERCENT_MAX)
+            || (status.obstacles().memoryFull() && !isAtQuota);
     if (limits.get().historyBytes > 0
         && isShort
         && keys.historyHeapBytes() > share(HISTORY_PERCENT_MIN)) {

@@ -113,7 +113,7 @@ final class ValueRepair {
   private void beginPass() {
     handOverIfBlocked();
     NodeStatus status = node.status();
-    appliedIndex = status.appliedIndex();
+    appliedIndex = status.log().appliedIndex();
     peers.clear();
     status.members().members().stream().filter(it -> !it.equals(status.id())).forEach(peers::add);
     corrupt().checkNeighbours(keys());

@@ -2,7 +2,7 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.raftctl.api.Address;
-import io.raftctl.api.health.LinkFailure;
+import io.raftctl.health.LinkFailure;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;

@@ -3,7 +3,7 @@ package io.raftctl.transport.grpc;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import io.raftctl.api.Address;
-import io.raftctl.api.health.LinkFailure;
+import io.raftctl.health.LinkFailure;
 import io.raftctl.raft.NodeId;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

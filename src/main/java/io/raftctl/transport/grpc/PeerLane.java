@@ -10,7 +10,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.Channel;
 import io.raftctl.api.Address;
-import io.raftctl.api.health.LinkFailure;
+import io.raftctl.health.LinkFailure;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;

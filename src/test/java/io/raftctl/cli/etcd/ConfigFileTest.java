@@ -87,7 +87,7 @@ class ConfigFileTest {
     assertThat(values.text("auto-tls", "")).isEqualTo("Off");
     assertThat(settings.id().value()).isEqualTo("last");
     assertThat(settings.etcd().quotaBytes()).isEqualTo(8_000_000_000L);
-    assertThat(settings.listen()).hasToString("127.0.0.2:2380");
+    assertThat(settings.network().listen()).hasToString("127.0.0.2:2380");
     assertThat(settings.etcd().members()).singleElement().hasToString("127.0.0.1:2380");
     assertThat(settings.etcd().attributes().clientUrls()).containsExactly("http://localhost:2379");
     assertThat(values("# only a comment", "UTF-8").has("name")).isFalse();

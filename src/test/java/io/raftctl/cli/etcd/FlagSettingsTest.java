@@ -44,12 +44,12 @@ class FlagSettingsTest {
     assertThat(settings.id()).isEqualTo(new NodeId("default"));
     assertThat(settings.cluster()).isEqualTo("etcd-cluster");
     assertThat(settings.data()).isEqualTo(folder.resolve("default.etcd/member"));
-    assertThat(settings.listen()).isEqualTo(new Address("localhost", 2380));
+    assertThat(settings.network().listen()).isEqualTo(new Address("localhost", 2380));
     assertThat(settings.etcd().clients().getFirst().address())
         .isEqualTo(new Address("localhost", 2379));
     assertThat(settings.etcd().attributes().clientUrls()).containsExactly("http://localhost:2379");
-    assertThat(settings.heartbeat()).isEqualTo(Duration.ofMillis(100));
-    assertThat(settings.electionTimeout()).isEqualTo(Duration.ofSeconds(1));
+    assertThat(settings.timing().heartbeat()).isEqualTo(Duration.ofMillis(100));
+    assertThat(settings.timing().electionTimeout()).isEqualTo(Duration.ofSeconds(1));
     assertThat(settings.etcd().retention()).isEqualTo(new Retention.Unlimited());
     assertThat(settings.etcd().progressInterval()).isEqualTo(Duration.ofMinutes(10));
     assertThat(
@@ -96,8 +96,8 @@ class FlagSettingsTest {
             "listen-peer-urls", "http://0.0.0.0:2380",
             "initial-advertise-peer-urls", "http://10.0.0.1:2380",
             "initial-cluster", "a=http://10.0.0.1:2380,b=http://[::1]:2380");
-    assertThat(settings.listen()).isEqualTo(new Address("0.0.0.0", 2380));
-    assertThat(settings.peers())
+    assertThat(settings.network().listen()).isEqualTo(new Address("0.0.0.0", 2380));
+    assertThat(settings.network().peers())
         .containsEntry(new NodeId("a"), new Address("10.0.0.1", 2380))
         .containsEntry(new NodeId("b"), new Address("::1", 2380));
   }
@@ -131,8 +131,8 @@ class FlagSettingsTest {
               "initial-cluster",
               "default=" + first + ",b=http://" + own);
 
-      assertThat(joining.peers()).containsExactly(Map.entry(new NodeId("1"), own));
-      assertThat(joining.listen()).isEqualTo(own);
+      assertThat(joining.network().peers()).containsExactly(Map.entry(new NodeId("1"), own));
+      assertThat(joining.network().listen()).isEqualTo(own);
     }
   }
 
@@ -178,7 +178,7 @@ class FlagSettingsTest {
             "peer-cert-file", "1.crt",
             "peer-key-file", "1.key",
             "peer-trusted-ca-file", "ca.crt");
-    assertThat(settings.tls().lowest()).isEqualTo(TlsVersion.TLS_1_3);
+    assertThat(settings.network().tls().lowest()).isEqualTo(TlsVersion.TLS_1_3);
     assertThat(settings.etcd().clients().getFirst().protocols().lowest())
         .isEqualTo(TlsVersion.TLS_1_3);
     assertThatThrownBy(() -> settings("tls-min-version", "TLS1.1"))
@@ -202,7 +202,7 @@ class FlagSettingsTest {
 
     assertThat(settings.etcd().requestBytesMax()).isEqualTo(10 << 20);
     assertThat(settings.etcd().operationsMax()).isEqualTo(256);
-    assertThat(settings.electionTimeout()).isEqualTo(Duration.ofMillis(25));
+    assertThat(settings.timing().electionTimeout()).isEqualTo(Duration.ofMillis(25));
     assertThat(log)
         .contains("--max-request-bytes is 33554432, and raftctl uses its limit 10485760")
         .hasSize(3);
@@ -227,8 +227,8 @@ class FlagSettingsTest {
     }
 
     assertThat(both.get(1).cluster()).isEqualTo(both.get(0).cluster()).matches("etcd-[0-9a-f]+");
-    assertThat(both.get(1).peers())
-        .isEqualTo(both.get(0).peers())
+    assertThat(both.get(1).network().peers())
+        .isEqualTo(both.get(0).network().peers())
         .containsOnlyKeys(both.get(0).id(), both.get(1).id());
     assertThat(both.get(1).etcd().attributes().name()).isEqualTo("b@rack 2");
   }

@@ -212,7 +212,7 @@ class MoveEndToEndTest {
         Map.of("ETCD_NAME", "a", "ETCD_DATA_DIR", "d", "ETCD_WAL_DIR", "logs");
 
     FlagValues flags = new EtcdFlags(new Syntax()).values(env, folder, _ -> {});
-    assertThat(FlagSettings.of(flags, folder, _ -> {}).peers())
+    assertThat(FlagSettings.of(flags, folder, _ -> {}).network().peers())
         .hasToString("{" + all.replace("http://", "").replace(",", ", ") + "}");
   }
 

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.api.health.ClusterHealth;
-import io.raftctl.api.health.HealthFinding;
-import io.raftctl.api.health.LinkFailure;
-import io.raftctl.api.health.NodeHealth;
+import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.HealthFinding;
+import io.raftctl.health.LinkFailure;
+import io.raftctl.health.NodeHealth;
 import io.raftctl.lab.simulation.config.DiskConfig;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.LinkConfig;
@@ -24,7 +24,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Caller;
 import io.raftctl.service.admin.HealthService;
-import io.raftctl.service.admin.ServedNode;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.testing.Depth;
@@ -215,7 +215,7 @@ class HealthSimulationTest {
 
   /// The simulated network has no connections, so their failures are noted here as the transport
   /// would.
-  private NodeHealth measure(ServedNode node) {
+  private NodeHealth measure(LocalMember node) {
     for (NodeId peer : world.begun()) {
       SimulatedNode machine = world.cluster().node(peer);
       if (!machine.running()

@@ -3,8 +3,8 @@ package io.raftctl.lab.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.DutyReport;
+import io.raftctl.health.Duty;
+import io.raftctl.health.DutyReport;
 import io.raftctl.lab.simulation.config.DiskConfig;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.LinkConfig;
@@ -146,9 +146,10 @@ class ProgramFailuresSimulationTest {
 
     program(follower).failAlways(kind, null); // The call that hangs still does not return.
 
-    long applied = node(leader).status().appliedIndex();
+    long applied = node(leader).status().log().appliedIndex();
     assertThat(
-            world.passUntil(() -> node(follower).status().appliedIndex() >= applied, 70 * SECOND))
+            world.passUntil(
+                () -> node(follower).status().log().appliedIndex() >= applied, 70 * SECOND))
         .isTrue();
   }
 
@@ -160,7 +161,7 @@ class ProgramFailuresSimulationTest {
     world.pass(3 * SECOND);
 
     var ofLeader = node(leader).stateDigests().recent();
-    assertThat(ofLeader).containsKeys(1024L, node(leader).status().appliedIndex());
+    assertThat(ofLeader).containsKeys(1024L, node(leader).status().log().appliedIndex());
     assertThat(ofLeader.get(1024L)).isNotEqualTo(ofLeader.lastEntry().getValue());
     assertThat(node(follower).stateDigests().recent().tailMap(1024L))
         .isEqualTo(ofLeader.tailMap(1024L));

@@ -2,8 +2,8 @@ package io.raftctl.node.duties;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.health.Duty;
-import io.raftctl.api.health.DutyReport;
+import io.raftctl.health.Duty;
+import io.raftctl.health.DutyReport;
 import io.raftctl.node.time.NodeClock;
 import org.junit.jupiter.api.Test;
 

@@ -20,8 +20,8 @@ import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.TestAccess;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.HealthService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberAttributes;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.peers.PeerSettings;
 import io.raftctl.service.peers.PeeredNode;
 import io.raftctl.service.peers.Peering;
@@ -50,7 +50,7 @@ public final class OneNode implements AutoCloseable {
   final List<ServerServiceDefinition> grpc;
   final ManagedChannel channel;
   final Address address;
-  public final ServedNode served;
+  public final LocalMember served;
   public final IoThread io = new IoThread("test");
   final LinkFaults links = new LinkFaults(SELF);
   private final PeerAdmin peers;
@@ -75,19 +75,13 @@ public final class OneNode implements AutoCloseable {
     MessageCounts traffic = new MessageCounts();
     FaultControl faults = new FaultControl(SELF, Set.of(SELF), false, links, null, null);
     served =
-        new ServedNode(
-            "test",
-            SELF,
-            members,
+        new LocalMember(
             node,
-            faults,
-            traffic,
+            new LocalMember.Names("test", SELF, members, () -> MemberAttributes.NONE),
+            new LocalMember.Links(faults, traffic, ClientCredentials.NONE, List::of),
             null,
             store,
-            () -> MemberAttributes.NONE,
-            ClientCredentials.NONE,
-            CommandSize.DEFAULT_BYTES_MAX,
-            List::of);
+            CommandSize.DEFAULT_BYTES_MAX);
     peers = new PeerAdmin(served, io);
     services =
         new NodeServices(

@@ -127,7 +127,7 @@ class PutBatchesTest {
               .puts(PutBatch.newBuilder().addPuts(put(1)).build());
 
       assertThat(reply.getOutcomes(0).getCode()).isEqualTo("unavailable");
-      assertThat(leader.node.status().commitIndex()).as("the number of attempts").isOne();
+      assertThat(leader.node.status().log().commitIndex()).as("the number of attempts").isOne();
     }
   }
 

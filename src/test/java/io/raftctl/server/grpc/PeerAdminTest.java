@@ -28,10 +28,10 @@ import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.TestNodes;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.FaultControl;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.Peers;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.LinkFaults;
@@ -126,19 +126,15 @@ class PeerAdminTest {
         new FaultControl(SELF, members.keySet(), true, new LinkFaults(SELF), null, null);
     PeerAdmin admin =
         new PeerAdmin(
-            new ServedNode(
-                "test",
-                SELF,
-                new TreeMap<>(members),
+            new LocalMember(
                 TestNodes.starting(SELF),
-                faults,
-                new MessageCounts(),
+                new LocalMember.Names(
+                    "test", SELF, new TreeMap<>(members), () -> MemberAttributes.NONE),
+                new LocalMember.Links(
+                    faults, new MessageCounts(), ClientCredentials.NONE, List::of),
                 null,
                 null,
-                () -> MemberAttributes.NONE,
-                ClientCredentials.NONE,
-                CommandSize.DEFAULT_BYTES_MAX,
-                List::of),
+                CommandSize.DEFAULT_BYTES_MAX),
             io);
     admins.add(admin);
     return admin;

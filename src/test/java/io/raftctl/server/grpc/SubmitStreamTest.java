@@ -132,7 +132,7 @@ class SubmitStreamTest {
         IntStream.rangeClosed(1, commands)
             .mapToObj(sequence -> request(sequence, "c"))
             .toArray(CommandRequest.Builder[]::new));
-    Await.until("the first command is there", () -> server.node.status().lastIndex() > 0);
+    Await.until("the first command is there", () -> server.node.status().log().lastIndex() > 0);
     seen.complete(
         AdminGrpc.newBlockingStub(server.channel())
             .status(StatusRequest.getDefaultInstance())

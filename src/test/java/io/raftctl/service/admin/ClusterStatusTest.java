@@ -136,8 +136,8 @@ class ClusterStatusTest {
   /// The view of node 1 while it still loads its data.
   private static ClusterStatus viewOfStartingNode(Function<NodeId, StatusAnswer> peers) {
     NodeId self = new NodeId("1");
-    ServedNode served =
-        ServedNode.withoutPort(
+    LocalMember served =
+        LocalMember.withoutPort(
             "test", new TreeMap<>(MEMBERS), TestNodes.starting(self), null, List::of);
     Peers others =
         new Peers() {

@@ -72,8 +72,9 @@ final class AboutCluster {
     for (Obstacle obstacle : Obstacle.values()) {
       addFault(reasons, obstacle.word(), cluster.nodes(it -> has(obstacle, it)));
     }
-    addFault(reasons, "down", cluster.nodes(it -> !it.up() && !has(Obstacle.NETWORK, it)));
-    addFault(reasons, "paused", cluster.nodes(it -> it.up() && it.paused()));
+    addFault(
+        reasons, "down", cluster.nodes(it -> !it.process().up() && !has(Obstacle.NETWORK, it)));
+    addFault(reasons, "paused", cluster.nodes(it -> it.process().up() && it.process().paused()));
     String cut = CutLinks.of(cluster.all());
     if (!cut.isEmpty()) {
       reasons.add(say("cut", Map.of("links", cut)));
@@ -103,11 +104,11 @@ final class AboutCluster {
       return say("cluster.unrecorded", Map.of("node", leader, "term", state.term()));
     }
     long commit = cluster.committed().last();
-    long count = state.last() - commit;
+    long count = state.log().last() - commit;
     if (count <= 0) {
       return say("cluster.done", Map.of("node", leader, "term", state.term()));
     }
-    String entries = Texts.upper(Texts.range(commit + 1, state.last()));
+    String entries = Texts.upper(Texts.range(commit + 1, state.log().last()));
     return say(
         "cluster.open",
         Map.of("node", leader, "term", state.term(), "entries", entries, "count", count));

@@ -36,7 +36,7 @@ final class AboutEntry {
       return say("entry.committed");
     }
     if (!cluster.committed().replaces(entry)
-        && cluster.all().values().stream().anyMatch(it -> it.snapshot() >= entry.index())) {
+        && cluster.all().values().stream().anyMatch(it -> it.log().snapshot() >= entry.index())) {
       return say("entry.compacted");
     }
     if (!cluster.unrecorded().isEmpty()) {
@@ -66,6 +66,6 @@ final class AboutEntry {
   private static boolean isLed(long term, ClusterSummary cluster) {
     Collection<NodeState> nodes = cluster.all().values();
     return nodes.stream().noneMatch(it -> it.term() > term)
-        && nodes.stream().anyMatch(it -> it.up() && it.leads() && it.term() == term);
+        && nodes.stream().anyMatch(it -> it.process().up() && it.leads() && it.term() == term);
   }
 }

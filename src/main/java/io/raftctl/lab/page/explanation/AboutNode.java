@@ -19,8 +19,8 @@ final class AboutNode {
   static Explanation of(NodeId id, ClusterSummary cluster, long atMicros) {
     NodeState node = cluster.state(id);
     Obstacle obstacle = node.obstacle();
-    boolean isUnreached = !node.up() && obstacle == Obstacle.NETWORK;
-    String state = node.answers() ? node.role().text() : node.up() ? "paused" : "down";
+    boolean isUnreached = !node.process().up() && obstacle == Obstacle.NETWORK;
+    String state = node.answers() ? node.role().text() : node.process().up() ? "paused" : "down";
     List<Sentence> sentences = new ArrayList<>();
     sentences.add(
         node.answers()
@@ -29,7 +29,7 @@ final class AboutNode {
     if (node.answers() && obstacle != null) {
       sentences.add(say("cluster." + obstacle.word(), Map.of("nodes", List.of(id))));
     }
-    NodeId vote = node.vote();
+    NodeId vote = node.election().vote();
     if (node.answers() && vote != null) {
       String name = vote.equals(id) ? "node.voted.itself" : "node.voted";
       sentences.add(say(name, Map.of("term", node.term(), "vote", vote)));
@@ -37,12 +37,20 @@ final class AboutNode {
     // The log is unknown if the node has not answered since the first event.
     if (node.unrecorded()) {
       sentences.add(say("log.unrecorded"));
-    } else if (node.answers() || node.last() > 0) {
-      String known = node.commit() == 0 ? "log" : "log.committed";
+    } else if (node.answers() || node.log().last() > 0) {
+      String known = node.log().commit() == 0 ? "log" : "log.committed";
       sentences.add(
           say(
-              node.last() == 0 ? "log.empty" : node.up() || isUnreached ? known : "log.down",
-              Map.of("last", node.last(), "commit", node.commit(), "applied", node.applied())));
+              node.log().last() == 0
+                  ? "log.empty"
+                  : node.process().up() || isUnreached ? known : "log.down",
+              Map.of(
+                  "last",
+                  node.log().last(),
+                  "commit",
+                  node.log().commit(),
+                  "applied",
+                  node.log().applied())));
     }
     if (node.answers() && !node.unrecorded()) {
       sentences.addAll(peers(node));
@@ -77,7 +85,7 @@ final class AboutNode {
     if (!cluster.voters().contains(id)) {
       return say("node.removed");
     }
-    NodeId leader = node.leader();
+    NodeId leader = node.election().leader();
     String name;
     if (node.leads()) {
       name = id.equals(cluster.leader()) ? "leader" : "stale";
@@ -91,13 +99,16 @@ final class AboutNode {
     String known = leader == null ? "" : leader.toString();
     return say(
         "node." + name + (due > 0 ? ".due" : ""),
-        Map.of("votes", node.votes(), "need", needed(node), "leader", known, "left", left));
+        Map.of(
+            "votes", node.election().votes(), "need", needed(node), "leader", known, "left", left));
   }
 
   /// The number of votes that a candidate needs. A pre-candidate with an empty log first waits some
   /// time for all voters.
   private static int needed(NodeState node) {
     int voters = node.voters().size();
-    return node.role() == NodeRole.PRE_CANDIDATE && node.last() == 0 ? voters : voters / 2 + 1;
+    return node.role() == NodeRole.PRE_CANDIDATE && node.log().last() == 0
+        ? voters
+        : voters / 2 + 1;
   }
 }

@@ -1,8 +1,8 @@
 package io.raftctl.lab.page.explanation;
 
-import io.raftctl.api.health.WriteQuorum;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.api.status.Observation;
+import io.raftctl.health.WriteQuorum;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.NodeId;
@@ -67,7 +67,7 @@ record ClusterSummary(
 
   /// Whether to show a node that is not a voter. It must know the members, and run or be a learner.
   private static boolean isShownWithoutVote(NodeState node) {
-    return !node.voters().isEmpty() && (node.up() || node.role() == NodeRole.LEARNER);
+    return !node.voters().isEmpty() && (node.process().up() || node.role() == NodeRole.LEARNER);
   }
 
   private static NodeState state(Map<NodeId, NodeState> all, NodeId id) {
@@ -97,16 +97,16 @@ record ClusterSummary(
 
   private static NodeReport report(NodeId id, NodeState node) {
     TreeSet<String> cutLinks = new TreeSet<>();
-    node.cut().forEach(to -> cutLinks.add(id + ">" + to));
+    node.links().cut().forEach(to -> cutLinks.add(id + ">" + to));
     return new NodeReport(
         id.value(),
         node.role(),
         node.term(),
-        node.leader() == null ? null : node.leader().value(),
-        node.commit(),
-        node.applied(),
-        node.last(),
-        node.log().isEmpty() ? 0 : node.log().getLast().term(),
+        node.election().leader() == null ? null : node.election().leader().value(),
+        node.log().commit(),
+        node.log().applied(),
+        node.log().last(),
+        node.log().termStarts().isEmpty() ? 0 : node.log().termStarts().getLast().term(),
         false,
         cutLinks,
         NodeReport.Details.NONE);
@@ -158,7 +158,7 @@ record ClusterSummary(
   /// The commit index of a node. For the leader it is the highest one so far, because its log has
   /// all committed entries.
   long commit(NodeId id) {
-    return id.equals(leader) ? committed.last() : state(id).commit();
+    return id.equals(leader) ? committed.last() : state(id).log().commit();
   }
 
   /// The nodes whose logs at this moment are unknown.

@@ -16,17 +16,22 @@ record CommittedLog(long last, List<EntryId> terms) {
 
   /// The log after a node has reported its state.
   CommittedLog with(NodeState node) {
-    if (node.commit() <= last) {
+    if (node.log().commit() <= last) {
       return this;
     }
-    long first = node.log().isEmpty() ? node.commit() + 1 : node.log().getFirst().index();
+    long first =
+        node.log().termStarts().isEmpty()
+            ? node.log().commit() + 1
+            : node.log().termStarts().getFirst().index();
     List<EntryId> known =
         new ArrayList<>(terms.stream().filter(start -> start.index() < first).toList());
     if (first > last + 1) {
       known.add(new EntryId(0, last + 1));
     }
-    node.log().stream().filter(start -> start.index() <= node.commit()).forEach(known::add);
-    return new CommittedLog(node.commit(), known);
+    node.log().termStarts().stream()
+        .filter(start -> start.index() <= node.log().commit())
+        .forEach(known::add);
+    return new CommittedLog(node.log().commit(), known);
   }
 
   /// Whether another entry was committed with the index of this one.

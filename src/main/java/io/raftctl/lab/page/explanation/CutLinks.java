@@ -25,7 +25,7 @@ final class CutLinks {
   }
 
   private static boolean cut(NodeId from, NodeId to, Map<NodeId, NodeState> all) {
-    return all.getOrDefault(from, NodeState.NEW).cut().contains(to);
+    return all.getOrDefault(from, NodeState.NEW).links().cut().contains(to);
   }
 
   /// The text for all links; empty if none is cut.
@@ -33,7 +33,7 @@ final class CutLinks {
     List<CutLink> links = new ArrayList<>();
     all.forEach(
         (from, node) ->
-            node.cut().stream()
+            node.links().cut().stream()
                 .filter(all::containsKey)
                 .forEach(to -> links.add(new CutLink(from, to))));
     List<Set<NodeId>> sides = sides(all);

@@ -64,7 +64,7 @@ final class EventSentences {
   }
 
   private static boolean stepsDown(NodeState was, NodeState now) {
-    return was.up() && was.leads() && !now.leads();
+    return was.process().up() && was.leads() && !now.leads();
   }
 
   /// The first sentence for an event; null if it needs none.
@@ -190,7 +190,7 @@ final class EventSentences {
   /// A new leader reports the commits of earlier leaders again. Only entries that no leader has
   /// committed before get a sentence.
   private @Nullable Sentence commits(long index, List<NodeId> by, @Nullable NodeState was) {
-    long first = Math.max(was == null ? 0 : was.commit(), committed) + 1;
+    long first = Math.max(was == null ? 0 : was.log().commit(), committed) + 1;
     if (first > index) {
       return null;
     }
@@ -222,7 +222,8 @@ final class EventSentences {
     if (now.role() == was.role() && !(now.role() == NodeRole.CANDIDATE && begun)) {
       return null;
     }
-    Map<String, ?> values = Map.of("node", node, "term", now.term(), "votes", now.votes());
+    Map<String, ?> values =
+        Map.of("node", node, "term", now.term(), "votes", now.election().votes());
     return switch (now.role()) {
       case PRE_CANDIDATE ->
           say(was.role() == NodeRole.CANDIDATE ? "pre-candidate.again" : "pre-candidate", values);
@@ -240,23 +241,26 @@ final class EventSentences {
   /// The sentence for an installed snapshot, or for replaced or deleted entries; null for other
   /// changes of the log. Only uncommitted entries can be replaced.
   private @Nullable Sentence log(NodeId node, NodeState was, NodeState now) {
-    if (now.snapshot() > was.last() && !was.unrecorded()) {
-      return say("installs", Map.of("node", node, "index", now.snapshot()));
+    if (now.log().snapshot() > was.log().last() && !was.unrecorded()) {
+      return say("installs", Map.of("node", node, "index", now.log().snapshot()));
     }
-    boolean hasOtherTerms = !now.log().equals(was.log());
-    for (long index = was.commit() + 1; hasOtherTerms && index <= was.last(); index++) {
+    boolean hasOtherTerms = !now.log().termStarts().equals(was.log().termStarts());
+    for (long index = was.log().commit() + 1; hasOtherTerms && index <= was.log().last(); index++) {
       long old = was.termAt(index);
       long other = now.termAt(index);
       if (other != 0 && other != old) {
         String entry = entry(new EntryId(old, index));
-        return say("replaces", Map.of("node", node, "entry", entry)).about(index, was.last());
+        return say("replaces", Map.of("node", node, "entry", entry)).about(index, was.log().last());
       }
     }
     // The last index of a leader may be derived from its followers, and a restart loses entries.
-    if (now.last() < was.last() && was.up() && !was.unrecorded() && !was.leads()) {
-      long first = now.last() + 1;
-      return say("deletes", Map.of("node", node, "entries", Texts.range(first, was.last())))
-          .about(first, was.last());
+    if (now.log().last() < was.log().last()
+        && was.process().up()
+        && !was.unrecorded()
+        && !was.leads()) {
+      long first = now.log().last() + 1;
+      return say("deletes", Map.of("node", node, "entries", Texts.range(first, was.log().last())))
+          .about(first, was.log().last());
     }
     return null;
   }

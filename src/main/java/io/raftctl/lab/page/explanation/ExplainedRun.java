@@ -2,7 +2,7 @@ package io.raftctl.lab.page.explanation;
 
 import static io.raftctl.lab.page.explanation.Texts.say;
 
-import io.raftctl.api.health.WriteQuorum;
+import io.raftctl.health.WriteQuorum;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.EntryId;
@@ -62,7 +62,7 @@ public final class ExplainedRun implements Consumer<Event> {
     if (node != null && now != null) {
       nodes.put(node, now);
       committed = committed.with(now);
-      led |= now.leader() != null;
+      led |= now.election().leader() != null;
       List.copyOf(nodes.values()).forEach(this::extendLeader);
       if (was == null || changesLinks(was, now)) {
         links();
@@ -82,23 +82,23 @@ public final class ExplainedRun implements Consumer<Event> {
   }
 
   private static boolean changesLinks(NodeState was, NodeState now) {
-    return !was.cut().equals(now.cut())
+    return !was.links().cut().equals(now.links().cut())
         || !was.voters().equals(now.voters())
-        || was.up() != now.up()
-        || was.paused() != now.paused();
+        || was.process().up() != now.process().up()
+        || was.process().paused() != now.process().paused();
   }
 
   /// A busy leader rarely reports its last index. Its log has all committed entries, and all
   /// entries of its term that a follower has.
   private void extendLeader(NodeState follower) {
-    NodeId id = follower.leader();
+    NodeId id = follower.election().leader();
     NodeState leader = id == null ? null : nodes.get(id);
     if (leader == null || !leader.leads() || leader.term() != follower.term()) {
       return;
     }
-    boolean fromLeader = follower.termAt(follower.last()) == follower.term();
-    long shared = fromLeader ? follower.last() : follower.commit();
-    if (shared > leader.last()) {
+    boolean fromLeader = follower.termAt(follower.log().last()) == follower.term();
+    long shared = fromLeader ? follower.log().last() : follower.log().commit();
+    if (shared > leader.log().last()) {
       nodes.put(id, leader.withLast(shared));
     }
   }
@@ -192,7 +192,7 @@ public final class ExplainedRun implements Consumer<Event> {
 
   /// The last known index of any log; 0 if all are empty.
   public long last() {
-    return nodes.values().stream().mapToLong(NodeState::last).max().orElse(0);
+    return nodes.values().stream().mapToLong(node -> node.log().last()).max().orElse(0);
   }
 
   /// The sentences about the request of a client; null if no request has this number.

@@ -28,7 +28,7 @@ final class LateNodes {
       if (known.add(node) && led && (now.term() > 0 || !now.answers())) {
         late.add(node);
       }
-      led |= now.leader() != null;
+      led |= now.election().leader() != null;
     }
     return late;
   }

@@ -235,7 +235,7 @@ final class CheckedStore {
       return false;
     }
     Node node = run.services().commands().node();
-    return node.corruption().isEmpty() && !node.status().diskFull();
+    return node.corruption().isEmpty() && !node.status().obstacles().diskFull();
   }
 
   /// Whether a member answers a read now. If so, it must return these values.

@@ -12,9 +12,9 @@ import io.raftctl.lab.simulation.invariants.TurnWork;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.node.Answer;
-import io.raftctl.node.AssembledNode;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.NodeParts;
 import io.raftctl.node.NodeSetup;
 import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
@@ -53,8 +53,8 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated node from one start to its next crash: the [AssembledNode] of production, its turns,
-/// and the checks around them.
+/// A simulated node from one start to its next crash: the [NodeParts] of production, its turns, and
+/// the checks around them.
 public final class NodeRun implements AutoCloseable {
   private static final int INTRODUCTION_TICKS = 50;
 
@@ -73,7 +73,7 @@ public final class NodeRun implements AutoCloseable {
   private final RandomGenerator random;
 
   private final SimulatedThreads threads;
-  private final AssembledNode assembled;
+  private final NodeParts assembled;
   private final KeyValueStore keys;
   private final @Nullable SimulatedProgram program;
   private final ObservedStore store;
@@ -134,7 +134,7 @@ public final class NodeRun implements AutoCloseable {
     keys = observed.keys();
     NodeSetup setup = setup(config);
     assembled =
-        new AssembledNode(
+        new NodeParts(
             served,
             setup,
             storage,

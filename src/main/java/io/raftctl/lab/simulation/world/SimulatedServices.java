@@ -20,9 +20,9 @@ import io.raftctl.service.Logins;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.HealthService;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenService;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.RequestMemory;
@@ -85,8 +85,8 @@ public final class SimulatedServices implements Background {
     budgetUse = new BudgetUse(node.id(), budget);
     link = new SimulatedLeaderLink(node.world(), node, run);
     peering = new Peering(options, run.served, node.nextProcess(), node.formats(), this, this::log);
-    ServedNode served =
-        ServedNode.withoutPort(
+    LocalMember served =
+        LocalMember.withoutPort(
             options.cluster(), peering.known().members(), run.served, keys, peering::conflicts);
     HealthService health =
         new HealthService(served, link::health, Long.MAX_VALUE, () -> 0, List::of);

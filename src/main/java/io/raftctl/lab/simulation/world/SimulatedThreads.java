@@ -44,16 +44,13 @@ final class SimulatedThreads {
 
   NodeExecutors executors(Runnable inputArrived, Runnable wakeLoop, Runnable wakeApplier) {
     return new NodeExecutors(
-        inputArrived,
-        wakeLoop,
-        wakeApplier,
-        this::writeLog,
-        action -> planOnDisk(syncMicros, action),
-        this::onPageCache,
-        this::onPageCache,
-        action -> inBackground(saving, action),
-        action -> inBackground(moving, action),
-        _ -> {}); // A load would block, so `moving` runs it after the last part.
+        new NodeExecutors.Wakeups(inputArrived, wakeLoop, wakeApplier),
+        new NodeExecutors.ForLog(this::writeLog, action -> planOnDisk(syncMicros, action)),
+        new NodeExecutors.ForValues(this::onPageCache, this::onPageCache),
+        new NodeExecutors.ForSnapshots(
+            action -> inBackground(saving, action),
+            action -> inBackground(moving, action),
+            _ -> {})); // A load would block, so `moving` runs it after the last part.
   }
 
   long delays() {

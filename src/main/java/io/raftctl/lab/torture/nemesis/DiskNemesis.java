@@ -104,7 +104,10 @@ final class DiskNemesis {
     await(
         "node " + node.id() + " did not restore its corrupt files",
         () ->
-            probe.status(node.address()).filter(it -> it.details().damage().isEmpty()).isPresent());
+            probe
+                .status(node.address())
+                .filter(it -> it.details().storage().damage().isEmpty())
+                .isPresent());
     return new Injection("flipped bits of stopped " + node.id(), flipped);
   }
 

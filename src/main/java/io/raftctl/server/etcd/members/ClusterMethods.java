@@ -26,10 +26,10 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
-import io.raftctl.service.admin.ServedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -43,7 +43,7 @@ public final class ClusterMethods {
   /// Shorter than the time limit of `etcdctl`, so that it shows why a change has failed.
   private static final Duration CHANGE_MAX = Duration.ofSeconds(4);
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final MemberService service;
   private final LeaderForwarder leader;
   private final EtcdLink link;
@@ -55,7 +55,7 @@ public final class ClusterMethods {
   /// @param scheme the scheme of the nodes' addresses, `http` or `https`
   /// @param learnersMax as in [io.raftctl.server.etcd.EtcdSettings]
   public ClusterMethods(
-      ServedNode served,
+      LocalMember served,
       MemberService service,
       LeaderForwarder leader,
       EtcdLink link,

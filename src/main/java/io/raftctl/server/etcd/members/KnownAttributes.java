@@ -5,9 +5,9 @@ import io.raftctl.api.NewNodeId;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Background;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.Peers;
-import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ public final class KnownAttributes {
   /// The interval of the questions while a member has never answered.
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
 
-  private final ServedNode served;
+  private final LocalMember served;
   private final Peers peers;
   private final String scheme;
   private final ConcurrentMap<NodeId, MemberAttributes> reported = new ConcurrentHashMap<>();
@@ -36,7 +36,7 @@ public final class KnownAttributes {
       new ConcurrentHashMap<>();
 
   /// @param scheme the scheme of the nodes' addresses, `http` or `https`
-  public KnownAttributes(ServedNode served, Peers peers, String scheme) {
+  public KnownAttributes(LocalMember served, Peers peers, String scheme) {
     this.served = served;
     this.peers = peers;
     this.scheme = scheme;
@@ -91,7 +91,9 @@ public final class KnownAttributes {
   private void remember(NodeId node, @Nullable NodeReport report) {
     if (report != null) {
       reported.put(
-          node, new MemberAttributes(report.details().name(), report.details().clientUrls()));
+          node,
+          new MemberAttributes(
+              report.details().names().name(), report.details().names().clientUrls()));
     }
   }
 

@@ -7,8 +7,8 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.server.etcd.EtcdIds;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberRequest;
-import io.raftctl.service.admin.ServedNode;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class MemberChange {
   private final Configuration members;
   private final SortedMap<NodeId, Address> addresses;
 
-  MemberChange(ServedNode served) {
+  MemberChange(LocalMember served) {
     this.members = served.node().status().members();
     this.addresses = served.members();
   }

@@ -110,7 +110,7 @@ public final class LeaseTimes {
       seenTerm = status.term();
       seenTermNanos = now;
     }
-    boolean knowsAll = status.leads() && status.appliedIndex() == status.lastIndex();
+    boolean knowsAll = status.leads() && status.log().appliedIndex() == status.log().lastIndex();
     if (knowsAll && keys.leases().isEmpty()) {
       knownTerm = status.term();
     }

@@ -106,7 +106,8 @@ public final class ReplicatedStore implements NodeStore {
   public void readAsOfNow(Duration timeout, Consumer<KeySpace> done, Consumer<Answer> failed) {
     NodeStatus before = status();
     // While this node waits for its disk, followers may have applied more, and shown it to clients.
-    boolean isNewest = node.hasCaughtUp() && before.appliedIndex() == before.commitIndex();
+    boolean isNewest =
+        node.hasCaughtUp() && before.log().appliedIndex() == before.log().commitIndex();
     KeySpace early = before.leads() && isNewest ? local.keySpace() : null;
     read(
         timeout,

@@ -235,7 +235,7 @@ class PageAndExplainTest {
         """;
     JsonArray events = JsonParser.array().from(reported);
     ExplainedRun run = explained(events);
-    assertThat(run.states().get(new NodeId("1")).last()).isEqualTo(10);
+    assertThat(run.states().get(new NodeId("1")).log().last()).isEqualTo(10);
 
     openEmptyPage();
     String last =
@@ -254,7 +254,7 @@ class PageAndExplainTest {
          {"at":3,"node":"1","now":{"role":"follower","leader":null}}]
         """;
     JsonArray events = JsonParser.array().from(reported);
-    assertThat(explained(events).states().get(new NodeId("1")).last()).isEqualTo(3);
+    assertThat(explained(events).states().get(new NodeId("1")).log().last()).isEqualTo(3);
 
     openEmptyPage();
     String last =
@@ -529,7 +529,7 @@ class PageAndExplainTest {
     }
     for (NodeId node : run.nodes()) {
       NodeState state = run.states().get(node);
-      for (long index : new long[] {state.last(), state.commit() + 1}) {
+      for (long index : new long[] {state.log().last(), state.log().commit() + 1}) {
         lines.addAll(card(run.entry(new EntryId(state.termAt(index), index))));
       }
     }

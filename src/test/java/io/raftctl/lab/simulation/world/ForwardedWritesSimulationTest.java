@@ -127,7 +127,7 @@ class ForwardedWritesSimulationTest {
     world.network().cut(leader.id(), follower.id());
     world.network().cut(third.id(), follower.id());
     await(world, () -> stored(leader) != null);
-    while (third.run().served.status().firstIndex() <= known + 2) {
+    while (third.run().served.status().log().firstIndex() <= known + 2) {
       submit(leader, "put filler " + "x".repeat(200));
     }
     transfer(leader, third);

@@ -1,4 +1,4 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;

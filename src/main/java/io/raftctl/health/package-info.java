@@ -10,6 +10,6 @@
 /// The classes have no clock or socket, so nodes, commands and the simulator come to the same
 /// result.
 @NullMarked
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import org.jspecify.annotations.NullMarked;

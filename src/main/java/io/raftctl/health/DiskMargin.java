@@ -1,4 +1,4 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 /// The rule for a nearly full disk. A node frees space by it, and reports it as a finding.
 public final class DiskMargin {

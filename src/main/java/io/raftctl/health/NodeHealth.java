@@ -1,4 +1,4 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.status.NodeReport;

@@ -1,9 +1,9 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
-import io.raftctl.api.health.HealthFinding.Kind;
+import io.raftctl.health.HealthFinding.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -48,7 +48,12 @@ public record ClusterHealth(
 
   private static boolean accepts(NodeHealth known, NodeHealth other) {
     LinkFailure failure = known.failureTo(other.id());
-    return known.status().details().cluster().equals(other.status().details().cluster())
+    return known
+            .status()
+            .details()
+            .names()
+            .cluster()
+            .equals(other.status().details().names().cluster())
         && (failure == null || failure.cause() != LinkFailure.Cause.IDENTITY);
   }
 

@@ -1,8 +1,8 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import io.raftctl.api.Amounts;
-import io.raftctl.api.health.HealthFinding.Kind;
 import io.raftctl.api.status.NodeReport;
+import io.raftctl.health.HealthFinding.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,14 +65,14 @@ public final class NodeFindings {
   }
 
   private void checkData() {
-    if (!status.details().damage().isEmpty()) {
+    if (!status.details().storage().damage().isEmpty()) {
       add(
           Kind.CORRUPT_DATA,
-          "Node %s has corrupt data: %s.".formatted(id, status.details().damage()),
+          "Node %s has corrupt data: %s.".formatted(id, status.details().storage().damage()),
           "Start all nodes, so that it can fetch a copy. If none has one, use 'raftctl recover'"
               + " (docs/operate/repair.md).");
     }
-    if (status.details().awaitedTerms() != null) {
+    if (status.details().storage().awaitedTerms() != null) {
       add(
           Kind.LOST_VOTE,
           "Node %s has lost its term and vote, and takes no part in commits.".formatted(id),
@@ -94,14 +94,14 @@ public final class NodeFindings {
             && free
                 < DiskMargin.freeBytesMin(
                     DiskMargin.BASE_BYTES, data, measured.space().snapshotBytes());
-    if (status.details().diskFull() && free != null && !isScarce) {
+    if (status.details().storage().diskFull() && free != null && !isScarce) {
       add(
           Kind.DISK_FULL,
           "The file system of node %s refuses more data, although %s are free."
               .formatted(id, Amounts.bytes(free)),
           "Check its free inodes with 'df -i', and the quota of the node's user. If the node is"
               + " receiving a snapshot that is larger, enlarge the disk.");
-    } else if (status.details().diskFull()) {
+    } else if (status.details().storage().diskFull()) {
       add(Kind.DISK_FULL, "The disk of node %s is full%s.".formatted(id, sizes), remedy);
     } else if (isScarce) {
       add(
@@ -113,7 +113,7 @@ public final class NodeFindings {
 
   private void checkMemory() {
     Measurements.Space space = measured.space();
-    boolean isAtQuota = space.quotaPercent() >= 90 && status.details().memoryFull();
+    boolean isAtQuota = space.quotaPercent() >= 90 && status.details().storage().memoryFull();
     if (status.leads() && space.quotaPercent() >= NEARLY_FULL_PERCENT) {
       add(
           isAtQuota ? Kind.QUOTA_FULL : Kind.QUOTA_NEARLY_FULL,
@@ -121,15 +121,18 @@ public final class NodeFindings {
               .formatted(Amounts.bytes(space.dataBytes()), space.quotaPercent()),
           FREE_DATA + " Or restart the nodes with a larger --quota-backend-bytes.");
     }
-    long limit = space.heapBytes() / 3 * 2;
-    boolean isFull = status.details().memoryFull() && !isAtQuota;
+    long limit = HeapMargin.usedBytesMax(space.heapBytes());
+    boolean isFull = status.details().storage().memoryFull() && !isAtQuota;
     if (isFull || 100 * space.heapUsedBytes() > NEARLY_FULL_PERCENT * limit) {
       String sizes =
           limit == 0
               ? ""
-              : ": %s of %s are in use; writes stop at 66%%, until it is below 60%%"
+              : ": %s of %s are in use; writes stop at %d%%, until it is below %d%%"
                   .formatted(
-                      Amounts.bytes(space.heapUsedBytes()), Amounts.bytes(space.heapBytes()));
+                      Amounts.bytes(space.heapUsedBytes()),
+                      Amounts.bytes(space.heapBytes()),
+                      HeapMargin.STOP_PERCENT,
+                      HeapMargin.RESUME_PERCENT);
       add(
           isFull ? Kind.HEAP_FULL : Kind.HEAP_NEARLY_FULL,
           "The heap of node %s is %s%s.".formatted(id, isFull ? "full" : "nearly full", sizes),

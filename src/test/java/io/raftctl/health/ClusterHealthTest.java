@@ -1,4 +1,4 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

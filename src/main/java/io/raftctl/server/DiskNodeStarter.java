@@ -3,7 +3,7 @@ package io.raftctl.server;
 import io.raftctl.api.ClusterException;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
-import io.raftctl.node.RunningNode;
+import io.raftctl.node.NodeThreads;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.members.NodeIncarnation;
@@ -29,14 +29,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the production node on its data directory.
-final class StoredNode implements NodeServer.NodeStarter {
+final class DiskNodeStarter implements NodeServer.NodeStarter {
   private final Node node;
   private final NodeSettings settings;
   private final @Nullable MachineFaults faults;
   private final StateMachine machine;
 
   /// @param faults the faults of the disk and the clock, if the node was started with `--faults`
-  StoredNode(
+  DiskNodeStarter(
       Node node, NodeSettings settings, @Nullable MachineFaults faults, StateMachine machine) {
     this.node = node;
     this.settings = settings;
@@ -69,8 +69,8 @@ final class StoredNode implements NodeServer.NodeStarter {
               new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, background));
       DataDirectory.Identity identity = DataDirectory.identity(disk);
       SnapshotStore snapshots = SnapshotStore.open(disk, settings.cluster());
-      RunningNode running =
-          new RunningNode(
+      NodeThreads running =
+          new NodeThreads(
               node,
               settings.raft(
                   identity.incarnation(),

@@ -24,66 +24,62 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node with its name and addresses, for all protocols.
-public final class ServedNode {
-  private final String cluster;
-  private final NodeId id;
-  private final SortedMap<NodeId, Address> members;
-  private final Node node;
-  private final FaultControl faults;
-  private final MessageCounts traffic;
-  private final @Nullable ExecMachine program;
-  private final @Nullable KeyValueStore store;
-  private final Supplier<MemberAttributes> attributes;
-  private final Supplier<List<String>> conflicts;
-  private final ClientCredentials credentials;
-  private final int commandBytesMax;
-
+/// This node as a member of its cluster, with its name and addresses, for all protocols.
+public final class LocalMember {
   /// @param members the addresses of all nodes of the cluster, this one included
-  /// @param traffic has the round-trip times to the peers
-  /// @param program the program that is the state machine, or null for the built-in one
-  /// @param store the built-in state machine, if it is the one of this node
   /// @param attributes the name and URLs of this node, as clients of etcd see them
-  /// @param conflicts see [NodeReport.Details]
-  /// @param credentials with which this node sends requests to others
-  /// @param commandBytesMax the size of the largest command that this node accepts
-  public ServedNode(
+  public record Names(
       String cluster,
       NodeId id,
       SortedMap<NodeId, Address> members,
-      Node node,
+      Supplier<MemberAttributes> attributes) {}
+
+  /// The node's connections to others.
+  ///
+  /// @param traffic has the round-trip times to the peers
+  /// @param credentials with which this node sends requests to others
+  /// @param conflicts see [NodeReport.Details]
+  public record Links(
       FaultControl faults,
       MessageCounts traffic,
+      ClientCredentials credentials,
+      Supplier<List<String>> conflicts) {}
+
+  private final Node node;
+  private final Names names;
+  private final Links links;
+  private final @Nullable ExecMachine program;
+  private final @Nullable KeyValueStore store;
+  private final int commandBytesMax;
+
+  /// @param program the program that is the state machine, or null for the built-in one
+  /// @param store the built-in state machine, if it is the one of this node
+  /// @param commandBytesMax the size of the largest command that this node accepts
+  public LocalMember(
+      Node node,
+      Names names,
+      Links links,
       @Nullable ExecMachine program,
       @Nullable KeyValueStore store,
-      Supplier<MemberAttributes> attributes,
-      ClientCredentials credentials,
-      int commandBytesMax,
-      Supplier<List<String>> conflicts) {
-    this.cluster = cluster;
-    this.id = id;
-    this.members = members;
+      int commandBytesMax) {
     this.node = node;
-    this.faults = faults;
-    this.traffic = traffic;
+    this.names = names;
+    this.links = links;
     this.program = program;
     this.store = store;
-    this.attributes = attributes;
-    this.credentials = credentials;
-    this.conflicts = conflicts;
     this.commandBytesMax = commandBytesMax;
   }
 
   public String cluster() {
-    return cluster;
+    return names.cluster;
   }
 
   public NodeId id() {
-    return id;
+    return names.id;
   }
 
   public SortedMap<NodeId, Address> members() {
-    return members;
+    return names.members;
   }
 
   public Node node() {
@@ -91,11 +87,11 @@ public final class ServedNode {
   }
 
   public FaultControl faults() {
-    return faults;
+    return links.faults;
   }
 
   public MessageCounts traffic() {
-    return traffic;
+    return links.traffic;
   }
 
   public @Nullable ExecMachine program() {
@@ -107,15 +103,15 @@ public final class ServedNode {
   }
 
   public Supplier<MemberAttributes> attributes() {
-    return attributes;
+    return names.attributes;
   }
 
   public ClientCredentials credentials() {
-    return credentials;
+    return links.credentials;
   }
 
   /// A node without connections, such as a simulated one.
-  public static ServedNode withoutPort(
+  public static LocalMember withoutPort(
       String cluster,
       SortedMap<NodeId, Address> members,
       Node node,
@@ -124,29 +120,24 @@ public final class ServedNode {
     NodeId id = node.status().id();
     FaultControl faults =
         new FaultControl(id, members.keySet(), false, new LinkFaults(id), null, null);
-    return new ServedNode(
-        cluster,
-        id,
-        members,
+    return new LocalMember(
         node,
-        faults,
-        new MessageCounts(),
+        new Names(cluster, id, members, () -> MemberAttributes.NONE),
+        new Links(faults, new MessageCounts(), ClientCredentials.NONE, conflicts),
         null,
         store,
-        () -> MemberAttributes.NONE,
-        ClientCredentials.NONE,
-        CommandSize.DEFAULT_BYTES_MAX,
-        conflicts);
+        CommandSize.DEFAULT_BYTES_MAX);
   }
 
   /// The address of a node, or null if it is unknown.
   public @Nullable Address addressOf(@Nullable NodeId member) {
-    return member == null ? null : members.get(member);
+    return member == null ? null : names.members.get(member);
   }
 
   /// The time since 1970 by which tokens and logins expire: the median of the nodes' clocks.
   public long clusterMillis() {
-    return traffic
+    return links
+        .traffic
         .clocks()
         .medianMillis(
             Instant.EPOCH.plusNanos(node.clock().wallNanos()), node.clock().steadyNanos());
@@ -155,11 +146,12 @@ public final class ServedNode {
   /// The status of this node.
   public NodeReport report() {
     NodeStatus status = node.status();
-    SortedSet<NodeId> awaited = status.awaitedTerms();
-    MemberAttributes own = attributes.get();
-    BlockedLinks cut = faults.blockedLinks();
+    SortedSet<NodeId> awaited = status.obstacles().awaitedTerms();
+    MemberAttributes own = names.attributes.get();
+    BlockedLinks cut = links.faults.blockedLinks();
     TreeMap<String, Long> roundTripMicros = new TreeMap<>();
-    traffic
+    links
+        .traffic
         .roundTrips()
         .shortest()
         .forEach((peer, time) -> roundTripMicros.put(peer.value(), time.toNanos() / 1_000));
@@ -167,25 +159,23 @@ public final class ServedNode {
         cut.blocked(),
         new TreeSet<>(cut.blockedLinks()),
         new NodeReport.Details(
-            cluster,
-            String.valueOf(addressOf(id)),
+            new NodeReport.Names(
+                names.cluster, String.valueOf(addressOf(names.id)), own.name(), own.clientUrls()),
             node.lifecycle().state().word(),
-            status.firstIndex(),
-            status.snapshotIndex(),
+            new NodeReport.Storage(
+                status.log().firstIndex(),
+                status.log().snapshotIndex(),
+                node.corruption(),
+                status.obstacles().diskFull(),
+                status.obstacles().memoryFull(),
+                awaited == null ? null : texts(awaited)),
             program == null ? "" : program.health().text(),
-            node.corruption(),
-            status.diskFull(),
-            status.memoryFull(),
-            awaited == null ? null : texts(awaited),
-            texts(status.membersWithOldFormats()),
-            (long) FormatVersion.NEWEST,
-            cut.undropped(),
-            traffic.droppedByFault().sum(),
-            roundTripMicros,
-            own.name(),
-            own.clientUrls(),
+            new NodeReport.Formats(
+                (long) FormatVersion.NEWEST, texts(status.membersWithOldFormats())),
+            new NodeReport.Links(
+                cut.undropped(), links.traffic.droppedByFault().sum(), roundTripMicros),
             commandBytesMax,
-            conflicts.get()));
+            links.conflicts.get()));
   }
 
   public static List<String> texts(Collection<NodeId> nodes) {
@@ -194,23 +184,23 @@ public final class ServedNode {
 
   /// The hosts of all nodes.
   public List<String> hosts() {
-    return members.values().stream().map(Address::host).toList();
+    return names.members.values().stream().map(Address::host).toList();
   }
 
   /// @throws RequestException if another node leads, or none
   public NodeStatus requireLeader() {
     NodeStatus now = node.status();
     if (!now.leads()) {
-      throw RequestException.notLeader(now.leader(), members);
+      throw RequestException.notLeader(now.leader(), names.members);
     }
     return now;
   }
 
   /// @throws RequestException if there is no such node
   public Address requireAddress(NodeId member) {
-    Address address = members.get(member);
+    Address address = names.members.get(member);
     if (address == null) {
-      throw RequestException.noNode(member.value(), members.keySet());
+      throw RequestException.noNode(member.value(), names.members.keySet());
     }
     return address;
   }

@@ -1,4 +1,4 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import io.raftctl.api.Amounts;
 import io.raftctl.api.status.NodeReport;
@@ -76,8 +76,8 @@ public final class WriteQuorum {
 
   private static boolean canLead(NodeHealth node) {
     NodeReport.Details details = node.status().details();
-    return !details.diskFull()
-        && !details.memoryFull()
+    return !details.storage().diskFull()
+        && !details.storage().memoryFull()
         && !node.measurements().reports(Duty.RUN_PROGRAM)
         && !node.measurements().reports(Duty.APPLY);
   }
@@ -107,8 +107,8 @@ public final class WriteQuorum {
   /// A follower accepts entries until nine tenths of its heap are in use.
   static boolean canStore(NodeHealth node) {
     Measurements.Space space = node.measurements().space();
-    return !node.status().details().diskFull()
-        && node.status().details().awaitedTerms() == null
+    return !node.status().details().storage().diskFull()
+        && node.status().details().storage().awaitedTerms() == null
         && !node.measurements().reports(Duty.APPEND)
         && !node.measurements().reports(Duty.FOLLOW)
         && 10 * space.heapUsedBytes() <= 9 * space.heapBytes();

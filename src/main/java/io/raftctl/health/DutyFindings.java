@@ -1,6 +1,6 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
-import io.raftctl.api.health.HealthFinding.Kind;
+import io.raftctl.health.HealthFinding.Kind;
 import java.util.List;
 
 /// The finding for each duty that a node cannot do. The evidence is the node's own report, and the

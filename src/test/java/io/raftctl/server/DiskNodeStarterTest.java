@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real node without a server, and its calls to the listener.
-class StoredNodeTest {
+class DiskNodeStarterTest {
   private static final NodeId TWO = new NodeId("2");
 
   @TempDir private Path folder;
@@ -70,7 +70,7 @@ class StoredNodeTest {
     NodeSettings settings = TestServer.alone(folder.resolve("data"));
     Node node = TestNodes.starting(settings.id());
     var _ = node.when(status -> !statuses.add(status));
-    new StoredNode(node, settings, null, machine).start(_ -> {}, new Unheard(), taken::push);
+    new DiskNodeStarter(node, settings, null, machine).start(_ -> {}, new Unheard(), taken::push);
     return node;
   }
 

@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
 ///
 /// It is given its storage, network, clock, random source and executors. Its owner calls [#turn]
 /// when the executors ask for it, and when [#nanosToNextTurn] have passed. Turns must not overlap.
-public final class AssembledNode {
+public final class NodeParts {
   /// The most inputs in one turn. More wait for the next one, so that a flood does not delay a
   /// heartbeat.
   private static final int TURN_LIMIT = 4096;
@@ -64,7 +64,7 @@ public final class AssembledNode {
   private volatile boolean mayReadLog = true;
 
   /// Prepares a node with the state that `stored` recovers.
-  public AssembledNode(
+  public NodeParts(
       Node node,
       NodeSetup setup,
       NodeStorage stored,
@@ -77,7 +77,7 @@ public final class AssembledNode {
     this.clock = node.clock();
     this.transport = transport;
     this.listener = listener;
-    this.inbox = new Inbox(setup.inboxBytes(), executors.inputArrived());
+    this.inbox = new Inbox(setup.inboxBytes(), executors.wakeups().inputArrived());
     this.log = new DeferredLog(stored.log(), setup.deferredBytes(), clock);
     this.storage = new NodeStorage(log, stored.snapshots(), stored.snapshotBytes());
     this.notices = new StatusNotices(listener, listener.log(), node.counters());
@@ -107,16 +107,16 @@ public final class AssembledNode {
     }
     var ofValues =
         new ValueStore.Environment(
-            executors.valueWrites(),
-            executors.valueReads(),
-            executors.wakeLoop(),
+            executors.values().writes(),
+            executors.values().reads(),
+            executors.wakeups().loop(),
             node::foundCorruptValue,
             listener.log());
     var ofSnapshots =
         new Snapshots.Environment(
-            executors.saving(),
-            executors.moving(),
-            executors.loading(),
+            executors.snapshots().saving(),
+            executors.snapshots().moving(),
+            executors.snapshots().loading(),
             transport,
             inbox::put,
             listener.log(),
@@ -135,8 +135,8 @@ public final class AssembledNode {
         log,
         new GroupCommit(
             log,
-            executors.logWrites(),
-            executors.logSyncs(),
+            executors.log().writes(),
+            executors.log().syncs(),
             turn -> inbox.put(new Input.Synced(turn)),
             node.counters()),
         transport,
@@ -155,8 +155,8 @@ public final class AssembledNode {
             log,
             node.pending(),
             applied,
-            executors.wakeApplier(),
-            executors.wakeLoop(),
+            executors.wakeups().applier(),
+            executors.wakeups().loop(),
             inbox::put,
             replies,
             new ProgramCalls(
@@ -186,7 +186,7 @@ public final class AssembledNode {
       listener.log().warn(file + " is corrupt and was renamed");
     }
     listener.membersChanged(status.members());
-    if (status.damage().any()) {
+    if (status.obstacles().damage().any()) {
       announceRepair();
     }
     node.counters().sampleMemory(loop.memory());
@@ -240,7 +240,7 @@ public final class AssembledNode {
     NodeStatus before = node.status();
     node.turned(takeStatus(), listener.allowsOwnReads());
     notices.notice(before, node.status());
-    if (node.status().damage().any() && !before.damage().any()) {
+    if (node.status().obstacles().damage().any() && !before.obstacles().damage().any()) {
       announceRepair();
     }
   }

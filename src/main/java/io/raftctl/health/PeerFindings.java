@@ -1,7 +1,7 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
 import io.raftctl.api.Amounts;
-import io.raftctl.api.health.HealthFinding.Kind;
+import io.raftctl.health.HealthFinding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -109,7 +109,8 @@ final class PeerFindings {
   }
 
   private void checkRoundTrip() {
-    long millis = node.status().details().roundTripMicros().getOrDefault(peer.id(), 0L) / 1_000;
+    long millis =
+        node.status().details().links().roundTripMicros().getOrDefault(peer.id(), 0L) / 1_000;
     long timeout = node.measurements().progress().electionTimeoutMillis();
     if (millis > Math.max(ROUND_TRIP_MILLIS_MAX, timeout)) {
       add(

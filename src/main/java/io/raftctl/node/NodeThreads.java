@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
-/// Runs an [AssembledNode] on real threads. It makes no decisions, because the simulator does not
+/// Runs a node's [NodeParts] on real threads. It makes no decisions, because the simulator does not
 /// run it.
-public final class RunningNode implements AutoCloseable {
+public final class NodeThreads implements AutoCloseable {
   private final Node node;
   private final NodeListener listener;
   private final StateMachine machine;
@@ -32,14 +32,14 @@ public final class RunningNode implements AutoCloseable {
   private final ExecutorService moving;
   private final ExecutorService loading;
   private final ExecutorService writing;
-  private final AssembledNode assembled;
+  private final NodeParts assembled;
 
   /// Prepares a node with the state that `stored` recovers.
   ///
   /// @param stored closed with the node
   /// @param machine closed with the node
   /// @param tick the unit of the times in `config`, by the node's clock
-  public RunningNode(
+  public NodeThreads(
       Node node,
       RaftConfig config,
       NodeStorage stored,
@@ -62,19 +62,13 @@ public final class RunningNode implements AutoCloseable {
     Executor reading = action -> Thread.ofVirtual().name("read-values").start(action);
     NodeExecutors executors =
         new NodeExecutors(
-            threads::arrived,
-            threads::wake,
-            applying::wake,
-            guarded(syncing),
-            Runnable::run,
-            guarded(writing),
-            guarded(reading),
-            guarded(saving),
-            guarded(moving),
-            loading);
+            new NodeExecutors.Wakeups(threads::arrived, threads::wake, applying::wake),
+            new NodeExecutors.ForLog(guarded(syncing), Runnable::run),
+            new NodeExecutors.ForValues(guarded(writing), guarded(reading)),
+            new NodeExecutors.ForSnapshots(guarded(saving), guarded(moving), loading));
     NodeSetup setup = NodeSetup.of(config, tick, machine, Runtime.getRuntime().maxMemory());
     this.assembled =
-        new AssembledNode(node, setup, stored, transport, machine, executors, random, listener);
+        new NodeParts(node, setup, stored, transport, machine, executors, random, listener);
   }
 
   /// Once the node is closing, the further steps of a job are dropped.

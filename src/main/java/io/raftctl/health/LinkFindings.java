@@ -1,6 +1,6 @@
-package io.raftctl.api.health;
+package io.raftctl.health;
 
-import io.raftctl.api.health.HealthFinding.Kind;
+import io.raftctl.health.HealthFinding.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
