@@ -12,6 +12,27 @@ find_jdk() (
   search_java is_jdk_25 && printf '%s\n' "$java_home"
 )
 
+# Prints the step of the build, by the last goal or download in Maven's log.
+build_step() {
+  case $(grep -E '^\[INFO\] (---|Download)' -- "$log" 2>/dev/null | tail -n 1) in
+    *Download*) echo 'downloading libraries' ;;
+    *protobuf*) echo 'generating the protocols' ;;
+    *compiler*) echo compiling ;;
+    *jar* | *shade* | *'(dist)'*) echo 'packing the jar' ;;
+    *) echo preparing ;;
+  esac
+}
+
+# Keeps one line of the terminal up to date, until the build ends.
+show_progress() {
+  begin=$(date +%s)
+  while [ -d "$lock" ] && [ ! -f "$lock/built" ] && kill -0 $$ 2>/dev/null; do
+    printf '\r\033[Kraftctl: %s, %d s' "$(build_step)" $(($(date +%s) - begin)) >&2
+    sleep 1
+  done
+  printf '\r\033[K' >&2
+}
+
 # If several first runs start at once, one builds and the others wait. The lock contains the process id
 # of its owner. If the owner is dead, the run that can create a mark for that id takes over the lock.
 # That run can die before it writes its own id. After a power failure the id can be missing, or belong
@@ -50,12 +71,18 @@ build_once() {
   echo $$ >"$lock/owner"
   if [ ! -f "$jar" ]; then
     echo 'raftctl: building raftctl, once …' >&2
-    # Maven finds the JDK in JAVA25_HOME. It must not read our standard input.
-    if ! JAVA25_HOME=$jdk JAVA_HOME=$jdk "$@" -B -q -f "${here%/*}/pom.xml" -Dmaven.test.skip=true \
-      package >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
-      cat -- "$log" >&2
+    if [ -t 2 ] && [ "${TERM:-}" != dumb ]; then show_progress >/dev/null & fi
+    # Maven finds the JDK in JAVA25_HOME. It must not read our standard input. A first run needs neither
+    # the tests nor the SBOM.
+    JAVA25_HOME=$jdk JAVA_HOME=$jdk "$@" -B -f "${here%/*}/pom.xml" -Dmaven.test.skip=true \
+      -Dcyclonedx.skip=true package >"$log" 2>&1 </dev/null
+    status=$?
+    : >"$lock/built"
+    wait
+    if [ $status != 0 ] || [ ! -f "$jar" ]; then
+      grep -v '^\[INFO\]' -- "$log" >&2
       rm -rf -- "$lock"
-      die "the build failed; its output, above, is kept in $log"
+      die "the build failed; its errors are above, and its whole output is in $log"
     fi
     rm -f -- "$log"
   fi

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.NoSuchElementException;
 import java.util.concurrent.locks.LockSupport;
 
 /// Keeps the heap of this process in proportion to its live data, and shrinks it after a load.
@@ -76,8 +77,9 @@ public final class HeapSizing {
             .filter(pool -> pool.getName().equals("G1 Old Gen"))
             .findAny()
             .orElseThrow();
-    this.markedPercent =
-        Integer.parseInt(options.getVMOption("InitiatingHeapOccupancyPercent").getValue());
+    // Java 27 has renamed the option.
+    String marking = Runtime.version().feature() < 27 ? "InitiatingHeapOccupancyPercent" : "G1IHOP";
+    this.markedPercent = Integer.parseInt(options.getVMOption(marking).getValue());
     long youngBytes = Long.parseLong(options.getVMOption("MaxNewSize").getValue());
     this.growthBytesMax = GROWTH_GENERATIONS_MAX * youngBytes;
     this.heapAfterMarking = youngBytes;
@@ -93,10 +95,14 @@ public final class HeapSizing {
   private static void run() {
     LockSupport.parkNanos(INTERVAL.toNanos()); // The start of the node comes first.
     var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-    HeapSizing sizing = new HeapSizing(options, youngCollector());
-    while (true) {
-      sizing.adjust();
-      LockSupport.parkNanos(INTERVAL.toNanos());
+    try {
+      HeapSizing sizing = new HeapSizing(options, youngCollector());
+      while (true) {
+        sizing.adjust();
+        LockSupport.parkNanos(INTERVAL.toNanos());
+      }
+    } catch (IllegalArgumentException | NoSuchElementException e) {
+      // A later Java lacks one of the options or pools, so G1 sizes the heap by itself.
     }
   }
 
