@@ -16,6 +16,17 @@ final class Help {
           "Exit codes: 0 done, 1 negative answer, 2 wrong usage, 3 not applied (a retry is",
           "safe), 4 outcome unknown, 5 denied, 6 a file, a port or a disk failed.");
 
+  private static final List<String> FIRST_COMMANDS =
+      List.of("local-cluster", "node", "submit", "status", "block");
+
+  private static final String FIRST_SESSION =
+      """
+      A first session:
+        raftctl local-cluster --detach
+        raftctl submit put greeting hello
+        raftctl status
+      """;
+
   private Help() {}
 
   /// All commands, in the order of the help.
@@ -32,20 +43,28 @@ final class Help {
     out.println("raftctl runs, inspects and tests durable Raft clusters.");
     out.println();
     out.println("Usage: raftctl COMMAND [OPTION...]");
+    print("Start here", FIRST_COMMANDS, out);
+    out.println();
+    out.print(FIRST_SESSION);
     for (Subcommands.Group group : Subcommands.GROUPS) {
-      out.println();
-      out.println(group.title() + ":");
-      for (String name : group.names()) {
-
-        out.println(
-            "  " + (name + " ".repeat(15)).substring(0, 15) + summary(Subcommands.spec(name)));
-      }
+      List<String> others = new ArrayList<>(group.names());
+      others.removeAll(FIRST_COMMANDS);
+      print(group.title(), others, out);
     }
     out.println();
     out.println("Every command has --help, and -o json for scripts.");
     out.println("Pages such as docs/use/tour.md are installed in share/doc/raftctl.");
     EXIT_CODES.forEach(out::println);
     out.flush();
+  }
+
+  private static void print(String title, List<String> names, PrintStream out) {
+    out.println();
+    out.println(title + ":");
+    for (String name : names) {
+      out.println(
+          "  " + (name + " ".repeat(15)).substring(0, 15) + summary(Subcommands.spec(name)));
+    }
   }
 
   /// The help of one command: first what it does, then how to call it.

@@ -281,6 +281,15 @@ class UsageTest {
     assertThat(run.err()).contains("Usage: raftctl COMMAND");
   }
 
+  @Test
+  void firstScreenOfTheHelpHasTheFirstCommandsAndASession() {
+    List<String> screen = shell.run("--help").out().lines().limit(20).map(String::strip).toList();
+
+    assertThat(screen.stream().map(line -> line.split(" ")[0]))
+        .containsSubsequence("local-cluster", "node", "submit", "status", "block");
+    assertThat(screen).filteredOn(line -> line.matches("raftctl [a-z-]+( [^,]*)?")).hasSize(3);
+  }
+
   static Stream<String> commands() {
     return Subcommands.names().stream();
   }
