@@ -868,7 +868,6 @@
                   <and>
                     <filesmatch file1="${built}" file2="${raftctl.jar}"/>
                     <available file="${raftctl.jar}.sha256"/>
-                    <uptodate srcfile="${raftctl.launcher}" targetfile="${raftctl.jar}"/>
                   </and>
                 </condition>
                 <sequential unless:set="jar.same">
@@ -1039,7 +1038,7 @@
       </properties>
     </profile>
 
-    <!-- A test that -Dtest names runs once, even if it is slow or CPU-bound. -->
+    <!-- A test that -Dtest names runs once, whatever its tags are. A name without a test is an error. -->
     <profile>
       <id>named-test</id>
       <activation>
@@ -1048,6 +1047,8 @@
         </property>
       </activation>
       <properties>
+        <failIfNoTests>true</failIfNoTests>
+        <without.long/>
         <without.slow/>
         <without.cpu-bound/>
         <skip.cpu-bound>true</skip.cpu-bound>
@@ -1063,6 +1064,7 @@
         </property>
       </activation>
       <properties>
+        <without.long/>
         <skip.unit>true</skip.unit>
       </properties>
     </profile>
