@@ -21,15 +21,12 @@ final class Layers {
     DIRECT.put("security", List.of("system"));
     DIRECT.put("raft.role", List.of());
     DIRECT.put("api", List.of("security", "raft.role"));
-
     DIRECT.put("health", List.of("api"));
-
     DIRECT.put("raft", List.of("raft.role"));
     DIRECT.put("storage", List.of("raft", "system"));
     DIRECT.put("transport", List.of("raft", "health"));
     DIRECT.put("transport.grpc", List.of("transport", "proto"));
     DIRECT.put("statemachine", List.of("api"));
-
     DIRECT.put("statemachine.exec", List.of("statemachine"));
     DIRECT.put("store", List.of("statemachine"));
     DIRECT.put("node", List.of("storage", "transport", "store"));

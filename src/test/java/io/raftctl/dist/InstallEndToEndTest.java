@@ -3,6 +3,7 @@ package io.raftctl.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs `dist/install` in a clone whose program is a short script. [PackagesEndToEndTest] tries the
 /// real program with the same files.
 @EndToEnd
+@LongRun
 class InstallEndToEndTest {
   private static final Path INSTALL =
       Path.of(System.getProperty("raftctl.basedir"), "dist", "install");

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests how `dist/raftctl` creates and uses its AOT caches.
 @Timeout(300)
 @EndToEnd
+@LongRun
 class LauncherCacheEndToEndTest extends InstalledLauncher {
   private static final Duration TRAINING_MAX = Duration.ofMinutes(2);
 
@@ -104,7 +105,6 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
   /// The training goes on even if the folder in which it began is removed. It ignores
   /// `RAFTCTL_BASE_PORT`, because a user's first cluster may start at these ports meanwhile.
   @Test
-  @LongRun
   void firstRunTrainsTheCache() throws Exception {
     Files.createDirectories(
         cache.resolve("raftctl")); // Created with wider permissions than the launcher uses.
@@ -142,7 +142,6 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
   /// Nodes and streams of commands have a cache of their own, because they use gRPC, whose classes
   /// would double the start time of all other commands. Commands that use TLS have a third cache.
   @Test
-  @LongRun
   void eachCommandUsesTheCacheWithItsClasses() throws Exception {
     Map<String, Path> caches =
         Map.of(
@@ -162,7 +161,6 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
   }
 
   @Test
-  @LongRun
   void onlyOneOfManyRunsTrains() throws Exception {
     Order order = traced().with("RAFTCTL_JAVA_HOME", recordingJava().toString());
     List<ProcessRun> runs = ProcessRun.all(Collections.nCopies(6, order));
@@ -221,7 +219,6 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
   }
 
   @Test
-  @LongRun
   void newJarReplacesTheCache() throws Exception {
     Path old = addCache();
     assertThat(traced().run().err()).contains("-XX:AOTCache=" + old);

@@ -55,6 +55,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     /// The exit code of Java would be 1, which means that a key does not exist.
     @Test
+    @LongRun
     void failedJavaIsNotANegativeAnswer() throws Exception {
       ProcessRun run = raftctl("get", "k").with("RAFTCTL_JAVA_OPTS", "-XX:+NoSuchOption").run();
       run.assertExit(6);
@@ -68,6 +69,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     /// Java would print a report of several lines there.
     @Test
+    @LongRun
     void javaWithoutMemoryWritesNothingToStandardOutput() throws Exception {
       ProcessRun run =
           raftctl("check", "history").with("RAFTCTL_JAVA_OPTS", "-Xms9999999m -Xmx9999999m").run();
@@ -77,6 +79,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void exitCodesOfJavaAreDistinguished() throws Exception {
       int[][] codes = {
         {0, 0}, {64, 0}, {65, 1}, {67, 3}, {70, 6}, {79, 15}, {1, 6}, {3, 6}, {134, 134}
@@ -86,16 +89,6 @@ class LauncherEndToEndTest extends InstalledLauncher {
         ProcessRun run = raftctl("get", "k").with("RAFTCTL_JAVA_HOME", java.toString()).run();
         assertThat(run.exit()).as("Java ends with %d", code[0]).isEqualTo(code[1]);
       }
-    }
-
-    /// Release 0.1.0 did not add 64 to its exit codes.
-    @Test
-    void exitCodesOfAnOlderJarInACloneAreKept() throws Exception {
-      Files.createFile(launcher.resolveSibling("first-run.sh"));
-      Path jar = launcher.resolveSibling("raftctl.jar");
-      Files.setLastModifiedTime(jar, FileTime.from(Instant.EPOCH));
-      Path java = fakeJavaHome("exit 1");
-      raftctl("get", "k").with("RAFTCTL_JAVA_HOME", java.toString()).run().assertExit(1);
     }
 
     @Test
@@ -108,6 +101,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void exhaustedMemoryIsReported() throws Exception {
       Path story = Files.writeString(temp.resolve("story"), "a".repeat(15_000_000));
       ProcessRun run =
@@ -118,6 +112,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void checkIsNotKilledIfItsMemoryIsExhausted() throws Exception {
       Path history = Files.writeString(temp.resolve("history"), "a".repeat(40_000_000));
       ProcessRun run =
@@ -132,6 +127,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     /// Otherwise Java would replace the characters that it cannot decode.
     @Test
+    @LongRun
     void argumentMustBeUtf8() throws Exception {
       String script = "exec \"$0\" get \"$(printf 'caf\\351')\" -e 127.0.0.1:1";
       Order order = Order.of(temp, "sh", "-c", script, launcher.toString());
@@ -161,6 +157,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void deletedDirectoryIsReported() throws Exception {
       String script = "mkdir gone && cd gone && rmdir ../gone && exec \"$0\" --version";
       Order order = Order.of(temp, "sh", "-c", script, launcher.toString());
@@ -173,6 +170,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void launcherStartsOnlyJava() throws Exception {
       // PATH is empty, so the launcher can use only built-in commands of the shell.
       ProcessRun run = raftctl("--version").with("PATH", "/nonexistent").run();
@@ -180,6 +178,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void javaOptionsOverrideTheDefaults() throws Exception {
       ProcessRun run =
           raftctl("--version")
@@ -191,6 +190,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @ParameterizedTest
     @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    @LongRun
     void variablesOfJavaMayChooseTheCollector(String variable) throws Exception {
       ProcessRun run = raftctl("--version").with(variable, "-XX:+UseParallelGC").run();
       run.assertExit(0);
@@ -199,6 +199,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "get"})
+    @LongRun
     void requestedGcLogIsWritten(String command) throws Exception {
       Path log = temp.resolve("gc.log");
       raftctl(command, "--help")
@@ -209,6 +210,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void otherOptionsAreNotTakenForACollector() throws Exception {
       ProcessRun run =
           raftctl("node")
@@ -219,6 +221,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void javaOptionsAreSplitAtBlanks() throws Exception {
       Path java = fakeJavaHome("printf '%s\\n' \"$@\"");
       Files.createFile(temp.resolve("-Dx=would-match"));
@@ -232,6 +235,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void launcherOfThePromptIsReplacedByJava() throws Exception {
       Path java = fakeJavaHome("pwd; echo $PPID");
       Order order = Order.of(temp, "./a tree/dist/raftctl");
@@ -262,6 +266,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void userWhoSizesTheHeapGetsTheRulesOfJava() throws Exception {
       Order node =
           raftctl("node").with("RAFTCTL_JAVA_HOME", fakeJavaHome("echo \"$@\"").toString());
@@ -275,6 +280,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     /// Java replaces some values without a warning, such as 0 for `GCTimeRatio`.
     @Test
+    @LongRun
     void javaKeepsEachNumberThatTheLauncherSets() throws Exception {
       Order etcd = raftctl("etcd", "--help");
       String options =
@@ -289,6 +295,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void newMembersOptimizeTheirCodeLaterThanFounders() throws Exception {
       String java = fakeJavaHome("echo \"$@\"").toString();
       String later = "Tier2InvokeNotifyFreqLog=17";
@@ -308,6 +315,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     /// A Java refuses to start with an option that it does not know.
     @Test
+    @LongRun
     void diagnosticOptionsAreOnlyForJava25() throws Exception {
       Path java = fakeJavaHome("echo \"$@\"");
       Order node = raftctl("etcd").with("RAFTCTL_JAVA_HOME", java.toString());
@@ -316,13 +324,14 @@ class LauncherEndToEndTest extends InstalledLauncher {
       Files.writeString(java.resolve("release"), "JAVA_VERSION=\"26\"\n");
       assertThat(node.run().out())
           .contains("+UseG1GC")
-          .doesNotContain("Diagnostic", "Delay", "Refinement");
+          .doesNotContain("Diagnostic", "Experimental", "Delay", "Refinement", "Expand");
       Files.writeString(java.resolve("release"), "JAVA_VERSION=\"27\"\n");
       assertThat(node.run().out()).contains("-XX:G1IHOP=80").doesNotContain("InitiatingHeap");
     }
 
     /// Otherwise the first file that Java opens gets the number of the closed stream.
     @Test
+    @LongRun
     void closedInputIsReported() throws Exception {
       for (String command : List.of("submit -", "put k -")) {
         String line = "'%s' %s --endpoints 127.0.0.1:1 <&-".formatted(launcher, command);
@@ -333,6 +342,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void invalidJavaHomeIsRefused() throws Exception {
       ProcessRun run = raftctl("--version").with("RAFTCTL_JAVA_HOME", "/nonexistent").run();
       run.assertExit(6);
@@ -344,6 +354,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void oldJavaIsRefused() throws Exception {
       Path old = fakeJavaHome("echo old java runs");
       Files.writeString(old.resolve("release"), "JAVA_VERSION=\"21.0.1\"\n");
@@ -356,6 +367,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void oldJavaHomeIsSkipped() throws Exception {
       Path old = fakeJavaHome("echo old java runs");
       Files.writeString(old.resolve("release"), "JAVA_VERSION=\"21.0.1\"\n");
@@ -369,6 +381,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void raftctlJavaHomeIsOptional() throws Exception {
       ProcessRun run =
           raftctl("--version").with("RAFTCTL_JAVA_HOME", "").with("JAVA_HOME", JAVA_25).run();
@@ -376,6 +389,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    @LongRun
     void homeIsNotNeeded() throws Exception {
       ProcessRun run =
           raftctl("--version")

@@ -52,7 +52,6 @@ class CrashEndToEndTest {
   }
 
   @Test
-  @LongRun
   void killsLoseNoAcknowledgedWrite() throws Exception {
     start(Depth.count(3, 5));
     WriteOutcomes writes;

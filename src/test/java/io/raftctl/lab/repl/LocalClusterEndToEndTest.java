@@ -36,7 +36,6 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
-  @LongRun
   void dataSurvivesKillsAndTheNextStart() throws Exception {
     ProcessRun story =
         raftctl.script(

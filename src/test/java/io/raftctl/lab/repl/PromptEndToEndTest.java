@@ -21,7 +21,6 @@ import org.openqa.selenium.Keys;
 
 /// Types at a prompt on a real pseudo-terminal.
 @EndToEnd
-@LongRun
 class PromptEndToEndTest {
   private static final String CTRL_C = "\u0003";
   private static final String CTRL_D = "\u0004";
@@ -89,6 +88,7 @@ class PromptEndToEndTest {
   }
 
   @Test
+  @LongRun
   void interruptEndsTheCommandOnly() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1", "--ephemeral")) {
@@ -110,6 +110,7 @@ class PromptEndToEndTest {
 
   /// Terminals mark pasted text, so that a program can tell it from what was typed.
   @Test
+  @LongRun
   void eachPastedLineIsACommandOfItsOwn() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1", "--ephemeral")) {
@@ -131,6 +132,7 @@ class PromptEndToEndTest {
   }
 
   @Test
+  @LongRun
   void reportsAddedAndRemovedMembers() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "--ephemeral")) {
@@ -155,6 +157,7 @@ class PromptEndToEndTest {
   }
 
   @Test
+  @LongRun
   void pageShowsTheClusterAndKillsItsNodes() throws Exception {
     try (InteractiveProcess person =
             InteractiveProcess.onTerminal(raftctl, "local-cluster", "--ephemeral");
@@ -187,6 +190,7 @@ class PromptEndToEndTest {
   }
 
   @Test
+  @LongRun
   void withAuthOnlyThePageAndTheFaultsNeedNoUser() throws Exception {
     Files.writeString(folder.resolve("password"), "secret\n");
     try (InteractiveProcess person =
