@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class LoadRun {
   private static final Duration LEADER_PAUSE = Duration.ofMillis(100);
 
+  /// Waits for the end of the warm-up, or of the measured time.
+  interface Timer {
+    void await(Duration time) throws InterruptedException;
+  }
+
   private final Load load;
   private final @Nullable TemporaryCluster own;
   private final LoadProgress progress;
@@ -59,7 +64,7 @@ public final class LoadRun {
       }
       List<Connection> connections = clients.stream().map(Connection::of).toList();
       writeOnce(connections.getFirst());
-      return over(connections);
+      return over(connections, Thread::sleep);
     } finally {
       clients.forEach(StreamClient::close);
     }
@@ -80,7 +85,7 @@ public final class LoadRun {
         all.add(new EtcdConnection(nodes.getFirst(), endpoints.credentials(), load, timeout));
         new Watchers(all.getLast(), progress, events).create(load.watchers(), timeout);
       }
-      return over(connections);
+      return over(connections, Thread::sleep);
     } finally {
       all.forEach(EtcdConnection::close);
     }
@@ -133,15 +138,16 @@ public final class LoadRun {
 
   /// Runs the load over existing connections. When this method ends, the clients send no further
   /// requests. Otherwise the connections could not be closed.
-  LoadResult over(List<Connection> connections) throws InterruptedException {
+  LoadResult over(List<Connection> connections, Timer timer) throws InterruptedException {
     try {
-      return measure(connections);
+      return measure(connections, timer);
     } finally {
       progress.end();
     }
   }
 
-  private LoadResult measure(List<Connection> connections) throws InterruptedException {
+  private LoadResult measure(List<Connection> connections, Timer timer)
+      throws InterruptedException {
     List<ClosedLoop> loops = new ArrayList<>();
     int count = connections.size();
     for (int i = 0; i < count; i++) {
@@ -151,12 +157,12 @@ public final class LoadRun {
     }
     loops.forEach(ClosedLoop::start);
     progress.awaitFilled();
-    Thread.sleep(load.warmUp());
+    timer.await(load.warmUp());
     Duration clientCpu = CpuTime.ofThisProcess();
     Map<String, Duration> before = own == null ? Map.of() : own.cpuSince(Map.of());
     long start = System.nanoTime();
     progress.measure();
-    Thread.sleep(load.time());
+    timer.await(load.time());
     progress.end();
     Duration measured = Duration.ofNanos(System.nanoTime() - start);
     Map<String, Duration> used = own == null ? Map.of() : own.cpuSince(before);

@@ -28,6 +28,7 @@ class LoadRunTest {
   private static final Outcome DONE = new Outcome.Done(ID, 1, 1, true, "OK");
 
   private final List<Answering> connections = new ArrayList<>();
+  private final AtomicInteger answers = new AtomicInteger();
 
   @AfterEach
   void end() {
@@ -102,16 +103,21 @@ class LoadRunTest {
 
   private LoadResult run(Load load, Function<String, Outcome> node) throws InterruptedException {
     for (int i = 0; i < load.connections(); i++) {
-      connections.add(new Answering(node));
+      connections.add(new Answering(node.andThen(this::count)));
     }
-    // A pause of this process may last for the whole measured time.
-    LoadResult result = new LoadRun(load, null).over(List.copyOf(connections));
-    for (int attempt = 0;
-        attempt < 50 && result.done() + result.failed() + result.unknown() < 200;
-        attempt++) {
-      result = new LoadRun(load, null).over(List.copyOf(connections));
-    }
-    return result;
+    return new LoadRun(load, null).over(List.copyOf(connections), this::awaitAnswers);
+  }
+
+  private Outcome count(Outcome answer) {
+    answers.incrementAndGet();
+    return answer;
+  }
+
+  /// Waits for 200 answers too, because a pause of this process may last for the whole time.
+  private void awaitAnswers(Duration time) throws InterruptedException {
+    int before = answers.get();
+    Thread.sleep(time);
+    Await.until("200 answers", Duration.ofSeconds(30), () -> answers.get() >= before + 200);
   }
 
   /// Answers on a thread of its own, in order.

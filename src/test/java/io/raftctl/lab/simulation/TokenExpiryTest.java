@@ -16,6 +16,7 @@ import io.raftctl.statemachine.access.AccessToken;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TokenExpiryTest {
@@ -25,9 +26,11 @@ class TokenExpiryTest {
   private static final long EXPIRY_MILLIS = Duration.ofDays(365 * 1_000).toMillis();
 
   private long clockMillis;
+  private ScriptedWorld world;
+  private SimulatedServices node;
 
-  @Test
-  void tokenIsRemovedOnlyAfterAWholeHourOfBeingExpired() {
+  @BeforeEach
+  void startNode() {
     var config =
         new WorldConfig(
             1,
@@ -36,16 +39,27 @@ class TokenExpiryTest {
             DiskConfig.CALM,
             NodeConfig.CALM,
             EnumSet.noneOf(FaultConfig.class));
-    ScriptedWorld world = new ScriptedWorld(1, config, RunObservers.none(), InjectedBug.NONE);
+    world = new ScriptedWorld(1, config, RunObservers.none(), InjectedBug.NONE);
     world.begin();
     world.pass(MINUTE_MICROS);
-    SimulatedServices node = world.cluster().runs().findFirst().orElseThrow().services();
+    node = world.cluster().runs().findFirst().orElseThrow().services();
+  }
+
+  /// Real and simulated nodes start their work with the same class, `AssembledServices`.
+  @Test
+  void nodeRemovesAnExpiredTokenByItself() {
+    createToken(1);
+    world.pass(MINUTE_MICROS);
+    assertThat(node.commands().node().access().all()).hasSize(1);
+
+    world.pass(61 * MINUTE_MICROS);
+    assertThat(node.commands().node().access().all()).isEmpty();
+  }
+
+  @Test
+  void tokenIsRemovedOnlyAfterAWholeHourOfBeingExpired() {
     new TokenExpiry(node.commands(), () -> clockMillis, node).start();
-    var _ =
-        node.tokens()
-            .create(
-                Caller.NODE,
-                new AccessToken("a".repeat(64), "", List.of("read"), "", EXPIRY_MILLIS));
+    createToken(EXPIRY_MILLIS);
 
     clockMillis = EXPIRY_MILLIS + Duration.ofDays(2).toMillis();
     world.pass(10 * MINUTE_MICROS);
@@ -57,5 +71,10 @@ class TokenExpiryTest {
 
     world.pass(4 * MINUTE_MICROS);
     assertThat(node.commands().node().access().all()).isEmpty();
+  }
+
+  private void createToken(long expiryMillis) {
+    var token = new AccessToken("a".repeat(64), "", List.of("read"), "", expiryMillis);
+    var _ = node.tokens().create(Caller.NODE, token);
   }
 }

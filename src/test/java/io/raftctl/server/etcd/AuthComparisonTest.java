@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Slow
 class AuthComparisonTest {
   private static final long SEED =
-      Long.getLong("raftctl.seed", ThreadLocalRandom.current().nextLong());
+      Long.getLong("raftctl.seed", Depth.IS_FULL ? ThreadLocalRandom.current().nextLong() : 1);
   private static final List<String> USERS = List.of("root", "ann", "ann", "bob", "bob", "");
   private static final List<String> ROLES = List.of("root", "r1", "r1", "r1", "r2", "r2", "r2", "");
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdComparisonTest {
   /// The same for all tests, because each begins with the keys that the one before has left.
   private static final long SEED =
-      Long.getLong("raftctl.seed", ThreadLocalRandom.current().nextLong());
+      Long.getLong("raftctl.seed", Depth.IS_FULL ? ThreadLocalRandom.current().nextLong() : 1);
 
   private static final int CALLS = Depth.count(500, 3000);
 

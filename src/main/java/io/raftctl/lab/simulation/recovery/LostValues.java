@@ -1,5 +1,7 @@
 package io.raftctl.lab.simulation.recovery;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
@@ -10,6 +12,7 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +64,7 @@ public final class LostValues {
   private void loseValueWithoutCopy() {
     Bytes value = putOldValues().getFirst();
     store.members().forEach(member -> store.corrupt(member, value));
-    checkSalvage(store.anyMember());
+    checkSalvage(store.anyMember(), value);
     store.delete(KeyRange.key(CheckedStore.key(0)), true);
     var _ = store.put(1);
     store.compact();
@@ -70,7 +73,7 @@ public final class LostValues {
 
   /// A recovery from a member's disk must lose only the corrupt key, unless the log still has its
   /// value.
-  private void checkSalvage(SimulatedNode member) {
+  private void checkSalvage(SimulatedNode member, Bytes corrupt) {
     try (Survivor survivor = Survivor.open(member.storage(), 0);
         SalvagedState salvaged = new SalvagedState(survivor)) {
       Map<Bytes, Bytes> found = new TreeMap<>();
@@ -78,14 +81,20 @@ public final class LostValues {
       keys.pairs(KeyRange.prefix(Bytes.of("x")))
           .forEach(pair -> found.put(pair.key(), pair.value()));
       Violation.unless(
-          found.equals(
-              store.written().tailMap(CheckedStore.key(0), found.containsKey(CheckedStore.key(0)))),
+          found.equals(store.written().tailMap(CheckedStore.key(0), isInLog(corrupt, survivor))),
           "recovery: the disk of node %s gives the keys %s",
           member.id(),
           found.keySet());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static boolean isInLog(Bytes value, Survivor survivor) throws IOException {
+    List<String> entries = new ArrayList<>();
+    survivor.allEntries(entry -> entries.add(new String(entry.data(), ISO_8859_1)));
+    String text = new String(value.shared(), ISO_8859_1);
+    return entries.stream().anyMatch(entry -> entry.contains(text));
   }
 
   private void loseValuesOfLeader() {
