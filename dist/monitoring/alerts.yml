@@ -36,14 +36,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is short of memory, or at its quota"
-          description: Delete keys and compact, or give the nodes more memory (docs/operate/full-disk.md).
+          description: Delete keys and compact, or give the nodes more memory (docs/operate/capacity.md).
       - alert: RaftctlDutyFails
         expr: raftctl_duty_failing_seconds
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} fails at its duty {{ $labels.duty }}"
-          description: Run 'raftctl explain', which shows the error (docs/operate/health.md).
+          description: Run 'raftctl explain', which shows the error (docs/operate/monitoring.md).
       - alert: RaftctlDiskFillsUp
         expr: >-
           raftctl_disk_free_bytes < 512 * 1024 * 1024
@@ -67,7 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is full"
-          description: Make room on its file system (docs/operate/full-disk.md).
+          description: Make room on its file system (docs/operate/capacity.md).
       - alert: RaftctlDamagedEntries
         expr: raftctl_damaged_entries > 0 or raftctl_corrupt_values > 0
         for: 1m

@@ -40,7 +40,7 @@ public enum EtcdError {
       Status.RESOURCE_EXHAUSTED,
       "mvcc: database space exceeded",
       "'raftctl status' shows what is full: a disk, the memory or the quota. Delete keys and"
-          + " compact the history, or add space (docs/operate/full-disk.md)"),
+          + " compact the history, or add space (docs/operate/capacity.md)"),
   LEASE_NOT_FOUND(
       ErrorCode.NOT_FOUND, Status.NOT_FOUND, "requested lease not found", "grant a new lease"),
   LEASE_EXISTS(ErrorCode.NEGATIVE, Status.FAILED_PRECONDITION, "lease already exists"),

@@ -41,7 +41,7 @@ public sealed interface Input {
       implements Input {}
 
   /// Whether a peer has data that a new cluster would lack, or is still loading its data. This node
-  /// founds no cluster meanwhile.
+  /// does not bootstrap a cluster meanwhile.
   record FoundingBlocked(boolean isBlocked) implements Input {}
 
   /// The connection to a peer has failed.

@@ -33,6 +33,9 @@ final class ConsoleText {
   /// A line whose number is the result of a command, and does not vary.
   private static final String RESULT = "(exit code |\"formats\":)?[0-9]{1,3}";
 
+  /// A number that varies between runs. The simulator's count of its rare situations does not.
+  private static final String VARYING = "[0-9]++(?! rare situations)";
+
   private static final String MARK = "--- command ";
 
   /// A command with its output in the text.
@@ -194,7 +197,7 @@ final class ConsoleText {
             .map(line -> line.replaceAll("[0-9a-f]{12,16}", "#"))
             .map(line -> line.replaceAll("token [0-9a-f]{8}", "token #"))
             .map(line -> line.replaceAll("\\S*/raftctl-test-raft-\\S+", "FOLDER"))
-            .map(line -> exact || line.matches(RESULT) ? line : line.replaceAll("[0-9]+", "#"))
+            .map(line -> exact || line.matches(RESULT) ? line : line.replaceAll(VARYING, "#"))
             .map(line -> line.replaceAll("(leader|follower|(pre-)?candidate)", "ROLE"))
             .map(line -> line.replaceAll(" +", " ").stripTrailing())
             .toList();

@@ -170,7 +170,7 @@ class ClusterHealthTest {
 
   @Test
   void manualListsEachFinding() throws IOException {
-    Path page = Path.of(System.getProperty("raftctl.basedir"), "docs/operate/health.md");
+    Path page = Path.of(System.getProperty("raftctl.basedir"), "docs/operate/monitoring.md");
     assertThat(Files.readString(page))
         .contains(Stream.of(HealthFinding.Kind.values()).map(it -> "`" + it.code() + "`").toList());
   }

@@ -53,7 +53,7 @@ public final class RecoverCommand extends Subcommand {
     node never received are lost. If several nodes remain, run it with --dry-run for
     each, and choose the one with the highest last term; among equal terms, the one with
     the highest last entry. Then run it once for each new node, with the same --from.
-    To undo a deletion with --before, see docs/operate/undo.md.
+    To undo a deletion with --before, see docs/operate/recovery.md.
 
     Exit code 6: a node uses the directory, or it is corrupt.
 

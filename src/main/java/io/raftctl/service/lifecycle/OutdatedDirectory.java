@@ -46,7 +46,8 @@ public final class OutdatedDirectory {
       String finding =
           file.size() == 0
               ? "%s is an old copy of the data directory of node %s"
-              : "%s holds a second cluster, which node %s has founded without its data directory";
+              : "%s holds a second cluster, which node %s has bootstrapped without its data"
+                    + " directory";
       return ClusterException.denied(finding.formatted(disk, node), ADVICE);
     }
   }

@@ -32,7 +32,7 @@ final class FoundingGuard {
     this.local = local;
   }
 
-  /// Why this node founds no cluster; null if it may, or if it has one.
+  /// Why this node does not bootstrap a cluster; null if it may, or if it has one.
   synchronized @Nullable String obstacle() {
     return obstacle;
   }

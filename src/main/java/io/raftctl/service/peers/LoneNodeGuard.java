@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// It knows no address to ask. But the other members keep calling its address, and their greetings
 /// record its id with another directory. Each such greeting is a claim:
 /// - **An empty node** ends after one claim, because it has nothing to lose. With `--rejoin`, it
-///   listens for claims before it founds a cluster.
+///   listens for claims before it bootstraps a cluster.
 /// - **A node that has founded a cluster** because nobody called in time ends once a majority of
 ///   the other members claim it. One stranger must not end a healthy cluster.
 /// - **A cluster that was restored, or has ever had another member**, was started on purpose, and
@@ -188,7 +188,7 @@ final class LoneNodeGuard {
 
   private Expulsion secondCluster(Expulsion.FormerCluster former) {
     String finding =
-        "node %s has lost its data directory, and has founded a second cluster"
+        "node %s has lost its data directory, and has bootstrapped a second cluster"
             .formatted(settings.id());
     return expulsion(finding, RefusalKind.OUTDATED, former);
   }

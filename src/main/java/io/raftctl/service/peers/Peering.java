@@ -195,7 +195,7 @@ public final class Peering implements PeerConnections.Observer {
   private Optional<String> lastingObstacle() {
     return Optional.ofNullable(founding.obstacle())
         .filter(_ -> isLeaderless() && !local.status().obstacles().damage().any())
-        .map(obstacle -> "founds no cluster, because " + obstacle);
+        .map(obstacle -> "does not bootstrap a cluster, because " + obstacle);
   }
 
   /// The wrong directories and other clusters that this node has met, in a line each.

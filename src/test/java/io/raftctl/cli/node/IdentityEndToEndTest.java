@@ -94,7 +94,7 @@ class IdentityEndToEndTest {
     start(3, "unmounted3");
     awaitRefusal(3, "that its volume is mounted");
     awaitStatus(1, "node 3 has lost its data directory");
-    awaitStatus(2, "founds no cluster");
+    awaitStatus(2, "does not bootstrap a cluster");
 
     start(3, "d3");
     awaitRejoin(2);

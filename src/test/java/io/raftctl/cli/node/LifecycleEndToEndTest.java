@@ -110,7 +110,7 @@ class LifecycleEndToEndTest {
     start(2, "d2");
     start(3, "d3");
 
-    assertThat(awaitExit(1, 5)).contains("has founded a second cluster", "add --rejoin");
+    assertThat(awaitExit(1, 5)).contains("has bootstrapped a second cluster", "add --rejoin");
     ProcessRun again =
         shell.run(
             "node", "--listen=" + addresses.getFirst(), "--http=127.0.0.1:0", "--data-dir=empty");

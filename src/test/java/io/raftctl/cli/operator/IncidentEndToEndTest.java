@@ -105,7 +105,7 @@ class IncidentEndToEndTest {
     assertThat(shell.log("1")).doesNotContain("private-value");
   }
 
-  /// The steps of docs/operate/undo.md, for a root without a password.
+  /// The steps of docs/operate/recovery.md, for a root without a password.
   @Test
   void largeDeletionOfAnEtcdClientIsUndoneByItsLoggedIndex() throws Exception {
     Process node = start(1).getFirst();

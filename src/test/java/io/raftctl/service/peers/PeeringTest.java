@@ -286,8 +286,8 @@ class PeeringTest {
       assertThat(one.node.isFoundingBlocked).isTrue();
       assertThat(peering.conflicts())
           .containsExactly(
-              "founds no cluster, because node 2 at node-2:1 knows this node with another data"
-                  + " directory");
+              "does not bootstrap a cluster, because node 2 at node-2:1 knows this node with"
+                  + " another data directory");
     }
 
     @Test
