@@ -243,7 +243,6 @@ public final class ValueStore implements Values, AutoCloseable {
   /// @param ofCheckpoints the files to which the checkpoints refer
   public void dropUnused(StateMachine.State state, Round round, Set<Integer> ofCheckpoints)
       throws IOException {
-
     Set<Integer> needed = new TreeSet<>(ofCheckpoints);
     synchronized (batch) {
       Set<SingleValue> live = new LinkedHashSet<>();

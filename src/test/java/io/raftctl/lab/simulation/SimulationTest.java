@@ -130,7 +130,6 @@ class SimulationTest {
 
   @Test
   void storeRecoversFromFullDisksAndLostValues() {
-
     // A world gets these faults only if its members agree, and all of them write checkpoints.
     Coverage reached =
         LongStream.rangeClosed(1, SEARCHED)
