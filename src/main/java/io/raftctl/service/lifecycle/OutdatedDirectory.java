@@ -47,7 +47,7 @@ public final class OutdatedDirectory {
           file.size() == 0
               ? "%s is an old copy of the data directory of node %s"
               : "%s holds a second cluster, which node %s has bootstrapped without its data"
-                    + " directory";
+                  + " directory";
       return ClusterException.denied(finding.formatted(disk, node), ADVICE);
     }
   }
