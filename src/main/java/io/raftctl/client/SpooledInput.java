@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A node's long reply for a reader of any speed. A node ends a reply that its client does not
@@ -67,8 +68,9 @@ public final class SpooledInput extends InputStream {
 
   /// @return false if the reader has closed this stream
   private synchronized boolean add(byte[] piece) throws InterruptedException {
-    if (isBehind()) {
-      wait(PIECE_WAIT_MILLIS);
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PIECE_WAIT_MILLIS);
+    while (isBehind() && !isClosed && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
     if (isClosed) {
       return false;

@@ -420,7 +420,7 @@ public class Node {
   }
 
   /// Committed entries from `from` on: at least one if there is one, and about a megabyte at most.
-  /// Empty if the log begins later: see [NodeStatus#firstIndex()].
+  /// Empty if the log begins later: see [NodeStatus.Log#firstIndex()].
   ///
   /// @throws DamagedEntryException if the first of them is damaged on disk
   public List<Entry> committed(long from) {

@@ -40,6 +40,11 @@ class SpooledInputTest {
           public int read() throws IOException {
             throw new IOException("Premature EOF");
           }
+
+          @Override
+          public int read(byte[] bytes, int offset, int length) throws IOException {
+            return read();
+          }
         };
     try (InputStream input =
         SpooledInput.of(new SequenceInputStream(new ByteArrayInputStream(reply), broken))) {

@@ -63,7 +63,7 @@ final class RestartStage extends Schedule {
     network.last(heartbeats).ifPresent(network::deliver);
     network.await(cluster.heartbeatMicros(), () -> !sent(refusal).isEmpty());
     // A deposed leader may campaign very soon, so each further attempt leaves it less time.
-    network.pass(cluster.heartbeatMicros() / 4 >> 2 * laterVotesMissed);
+    network.pass((cluster.heartbeatMicros() / 4) >> (2 * laterVotesMissed));
     List<String> voter = List.of(leader());
     if (elections.collectVote(rivals.getLast(), voter).isEmpty()) {
       // A leader that campaigns at once never gives such a vote.

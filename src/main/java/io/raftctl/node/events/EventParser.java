@@ -48,7 +48,7 @@ public final class EventParser {
 
   private NodeState changed(NodeState old, JsonObject now) {
     return new NodeState(
-        new NodeState.Process(
+        new NodeState.ProcessState(
             now.getBoolean("up", old.process().up()),
             now.getBoolean("paused", old.process().paused())),
         NodeRole.of(now.getString("role", old.role().text())),

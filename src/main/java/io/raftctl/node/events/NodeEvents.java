@@ -258,7 +258,7 @@ public final class NodeEvents {
     Raft raft = running.raft();
     members = raft.members();
     return new NodeState(
-        new NodeState.Process(reported.process().up(), reported.process().paused()),
+        new NodeState.ProcessState(reported.process().up(), reported.process().paused()),
         raft.role(),
         raft.term(),
         new NodeState.Election(raft.leader(), raft.vote(), raft.votes()),

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param obstacle the reason why this node takes no writes, or null
 /// @param voters the voters by the last configuration in the log; old and new ones if it is joint
 public record NodeState(
-    Process process,
+    ProcessState process,
     NodeRole role,
     long term,
     Election election,
@@ -31,7 +31,7 @@ public record NodeState(
   /// A node that has never run.
   public static final NodeState NEW =
       new NodeState(
-          new Process(false, false),
+          new ProcessState(false, false),
           NodeRole.FOLLOWER,
           0,
           new Election(null, null, List.of()),
@@ -45,7 +45,7 @@ public record NodeState(
 
   /// @param up whether the process runs. If not, the state is that from before its end, except that
   ///   the end of a real process heals the links that it has cut
-  public record Process(boolean up, boolean paused) {}
+  public record ProcessState(boolean up, boolean paused) {}
 
   /// The election of the current term.
   ///
@@ -98,7 +98,7 @@ public record NodeState(
   }
 
   NodeState withProcess(boolean up, boolean paused) {
-    return copy(new Process(up, paused), timeout, log, unrecorded, links);
+    return copy(new ProcessState(up, paused), timeout, log, unrecorded, links);
   }
 
   NodeState withCut(List<NodeId> cut, List<NodeId> ignored) {
@@ -120,7 +120,7 @@ public record NodeState(
   }
 
   private NodeState copy(
-      Process process, Timeout timeout, Log log, boolean unrecorded, Links links) {
+      ProcessState process, Timeout timeout, Log log, boolean unrecorded, Links links) {
     return new NodeState(
         process, role, term, election, timeout, log, peers, unrecorded, obstacle, voters, links);
   }
