@@ -114,10 +114,12 @@ class LoadRunTest {
   }
 
   /// Waits for 200 answers too, because a pause of this process may last for the whole time.
-  private void awaitAnswers(Duration time) throws InterruptedException {
+  private void awaitAnswers(Duration time) {
     int before = answers.get();
-    Thread.sleep(time);
-    Await.until("200 answers", Duration.ofSeconds(30), () -> answers.get() >= before + 200);
+    long start = System.nanoTime();
+    Await.until(
+        "the time is over, and there are 200 more answers",
+        () -> System.nanoTime() - start >= time.toNanos() && answers.get() >= before + 200);
   }
 
   /// Answers on a thread of its own, in order.
