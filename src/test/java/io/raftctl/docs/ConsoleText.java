@@ -98,6 +98,12 @@ final class ConsoleText {
             .run();
       }
     }
+    // JUnit would warn of links that lead out of its folder.
+    for (Path link : List.of(folder.resolve("dist"), folder.resolve("docs"))) {
+      if (Files.isSymbolicLink(link)) {
+        Files.delete(link);
+      }
+    }
   }
 
   private List<Step> steps(List<String> lines) {
