@@ -1038,7 +1038,7 @@
       </properties>
     </profile>
 
-    <!-- A test that -Dtest names runs once, whatever its tags are. A name without a test is an error. -->
+    <!-- A test that -Dtest names runs once and alone, whatever its tags are. A name without a test is an error. -->
     <profile>
       <id>named-test</id>
       <activation>
@@ -1048,6 +1048,7 @@
       </activation>
       <properties>
         <failIfNoTests>true</failIfNoTests>
+        <skipITs>true</skipITs>
         <without.long/>
         <without.slow/>
         <without.cpu-bound/>
@@ -1065,6 +1066,7 @@
       </activation>
       <properties>
         <without.long/>
+        <skipITs>false</skipITs>
         <skip.unit>true</skip.unit>
       </properties>
     </profile>
