@@ -52,12 +52,7 @@ public final class Candidate implements AutoCloseable {
       long fence = opening.write(put).result().revision();
       this.claim = new LockClaim(Bytes.of(name), lease.id(), fence, lease.timer());
     } catch (ClusterException e) {
-      lease.abandon(); // If the key exists, it is deleted with its lease.
-      throw e.is(ErrorCode.INDETERMINATE)
-          ? ClusterException.unavailable(
-              "no node has answered in time, so nothing was run",
-              "check the nodes with 'raftctl status'")
-          : e;
+      throw lease.abandonAfter(e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.raftctl.client.store;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.store.logic.LeaseTimer;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -86,6 +87,17 @@ final class RenewedLease {
   /// Stops the renewals, so the lease ends by itself.
   void abandon() {
     renewer.interrupt();
+  }
+
+  /// Abandons the lease after a failed write of a lock, and returns the error for the caller. The
+  /// outcome of the write does not matter, because the lock is deleted with its lease.
+  ClusterException abandonAfter(ClusterException failure) {
+    abandon();
+    return failure.is(ErrorCode.INDETERMINATE)
+        ? ClusterException.unavailable(
+            "no node has answered in time, so nothing was run",
+            "check the nodes with 'raftctl status'")
+        : failure;
   }
 
   /// Ends the lease now. If that fails, it ends by itself.

@@ -135,12 +135,7 @@ public final class WorkQueue {
       lease.revoke();
       return null;
     } catch (ClusterException e) {
-      lease.abandon(); // If the lock exists, it is deleted with its lease.
-      throw e.is(ErrorCode.INDETERMINATE)
-          ? ClusterException.unavailable(
-              "no node has answered in time, so nothing was run",
-              "check the nodes with 'raftctl status'")
-          : e;
+      throw lease.abandonAfter(e);
     }
   }
 
