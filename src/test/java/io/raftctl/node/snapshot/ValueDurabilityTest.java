@@ -79,6 +79,21 @@ class ValueDurabilityTest {
     assertThat(afterPowerLoss(next.disk, 0).files("values-")).containsAll(saved);
   }
 
+  /// The old checkpoint is the only one, because the full disk has no space for the next.
+  @Test
+  void fullDiskKeepsTheCompactedValuesOfTheCheckpoint() {
+    byte[] saved = node.state();
+    node.disk.limit(node.disk.used());
+    IntStream.range(0, 20).forEach(key -> node.put("k" + key, 100 + key));
+    node.compact();
+    node.pass();
+    assertThat(node.values.isDiskFull()).isTrue();
+
+    node.snapshot();
+
+    assertThat(afterPowerLoss(node.disk, 0).state()).isEqualTo(saved);
+  }
+
   /// The peer could not notice it, because it gets new checksums.
   @Test
   void corruptCheckpointIsNotSent() {
