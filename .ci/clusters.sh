@@ -30,13 +30,16 @@ await_caches() {
 # endpoints PREFIX
 endpoints() { echo "127.0.0.1:${1}01,127.0.0.1:${1}02,127.0.0.1:${1}03"; }
 
+# start_node ID PREFIX LAUNCHER
+start_node() {
+  "$3" node --id "$1" --peers "1=127.0.0.1:${2}01,2=127.0.0.1:${2}02,3=127.0.0.1:${2}03" \
+    --http "127.0.0.1:${2}1$1" --data-dir "data/$2-$1" >>nodes.log 2>&1 &
+  pids+=($!)
+}
+
 # start_nodes PREFIX LAUNCHER
 start_nodes() {
-  for id in 1 2 3; do
-    "$2" node --id $id --peers "1=127.0.0.1:${1}01,2=127.0.0.1:${1}02,3=127.0.0.1:${1}03" \
-      --http "127.0.0.1:${1}1$id" --data-dir "data/$1-$id" >>nodes.log 2>&1 &
-    pids+=($!)
-  done
+  for id in 1 2 3; do start_node $id "$@"; done
   await raftctl -e "$(endpoints "$1")" put ready 1
 }
 
