@@ -1,5 +1,7 @@
 package io.raftctl.cli;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Subcommand;
@@ -15,6 +17,7 @@ import io.raftctl.security.QuickTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `train-cache`: runs typical commands once, so that the JVM can record the classes that they
@@ -25,12 +28,16 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// only a temporary directory, prints nothing, and uses no existing cluster. To train for nodes, it
 /// starts nodes in its own process. To train for short commands, it starts a node in another
 /// process, so that their cache holds no classes of a node.
+///
+/// With `--cache`, it only starts the JVM that does this and records it ([AotCache]).
 final class TrainCacheCommand extends Subcommand {
   private static final String FOR_NODES = "node";
   private static final String FOR_TLS = "command-tls";
 
   private final PositionalParamSpec kind =
       syntax.parameter("0", "0..1", "KIND", "command, command-tls or node (default: command).");
+  private final OptionSpec cache =
+      syntax.file("--cache", "FILE", "Run them in a new JVM, and write its AOT cache to FILE.");
 
   @Override
   protected String help() {
@@ -39,13 +46,27 @@ final class TrainCacheCommand extends Subcommand {
 
   @Override
   public ExitCode run(Report report) throws IOException, InterruptedException {
+    String chosen = requireNonNullElse(kind.getValue(), "command");
+    boolean isQuick = "quick".equals(report.console().env().get("RAFTCTL_AOT"));
+    String file = cache.getValue();
+    if (file == null) {
+      return train(chosen, isQuick, report);
+    }
+    // A short command would end before an optimizing compilation saves time.
+    boolean withProfiles = chosen.equals(FOR_NODES) && !isQuick;
+    return AotCache.at(Path.of(file)).create(chosen, withProfiles)
+        ? ExitCode.DONE
+        : report.failed("the training has failed, so there is no cache " + file, "");
+  }
+
+  private static ExitCode train(String kind, boolean isQuick, Report report)
+      throws IOException, InterruptedException {
     Path data = Files.createTempDirectory("raftctl-train-");
     try {
-      if (FOR_NODES.equals(kind.getValue())) {
-        boolean isQuick = "quick".equals(report.console().env().get("RAFTCTL_AOT"));
+      if (kind.equals(FOR_NODES)) {
         NodeTraining.run(data, isQuick);
       } else {
-        trainForCommands(data, FOR_TLS.equals(kind.getValue()));
+        trainForCommands(data, kind.equals(FOR_TLS));
       }
       return ExitCode.DONE;
     } catch (ClusterException e) {

@@ -1,6 +1,5 @@
 package io.raftctl.dist;
 
-import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
@@ -19,7 +18,6 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,7 +80,8 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
     return fakeJavaHome(
         """
         echo "$*" >>'%s'
-        case $1 in -XX:AOTCacheOutput=*) exec cp '%s' "${1#*=}" ;; esac
+        for cache; do :; done
+        case $* in *train-cache*) cp '%s' "$cache" && exec rmdir "$cache.lock" ;; esac
         exec '%s/bin/java' "$@"
         """
             .formatted(calls(), Launcher.commandCache(), JAVA_25));
@@ -171,15 +170,14 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', -XX:+AOTRecordTraining, true", "quick, -XX:-AOTRecordTraining, false"})
-  void onlyTheFullTrainingHasProfilesAndTheLowestPriority(
-      String mode, String option, boolean isLowest) throws Exception {
+  @CsvSource({"'', true", "quick, false"})
+  void onlyTheFullTrainingHasTheLowestPriority(String mode, boolean isLowest) throws Exception {
     Path home =
         fakeJavaHome("case $* in *train-cache*) echo \"$(nice) $*\" >'" + calls() + "';; esac");
     raftctl("node").with("RAFTCTL_AOT", mode).with("RAFTCTL_JAVA_HOME", home.toString()).run();
 
     assertThat(trainings()).isOne();
-    assertThat(calls()).content().contains(option);
+    assertThat(calls()).content().contains(" train-cache node --cache " + cache);
     assertThat(Files.readString(calls()).startsWith("19 ")).isEqualTo(isLowest);
   }
 
@@ -219,7 +217,7 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
   }
 
   @Test
-  void newJarReplacesTheCache() throws Exception {
+  void newJarGetsANewCache() throws Exception {
     Path old = addCache();
     assertThat(traced().run().err()).contains("-XX:AOTCache=" + old);
     // A build writes both files, the hash last.
@@ -231,40 +229,23 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
 
     Order order = traced().with("RAFTCTL_JAVA_HOME", recordingJava().toString());
     assertThat(order.run().err()).doesNotContain("-XX:AOTCache=");
-    Await.until(
-        "the new cache has replaced the old",
-        TRAINING_MAX,
-        () -> caches().size() == 1 && !caches().getFirst().equals(old));
+    assertThat(trainings()).isOne();
+    assertThat(caches()).anyMatch(it -> it.getFileName().toString().startsWith("0".repeat(64)));
   }
 
-  /// The caches of other Java versions stay, because a user may change between them.
   @Test
-  void trainingDeletesWhatEarlierOnesHaveLeft() throws Exception {
-    Path home =
-        fakeJavaHome(
-            "for it; do case $it in -XX:AOTCacheOutput=*) echo new >\"${it#*=}\" ;; esac; done");
-    Order order = traced().with("RAFTCTL_JAVA_HOME", home.toString());
-    order.run();
-    awaitOneCache();
-    Path own = caches().getFirst();
-    Path ofOtherJava = Path.of(own.toString().replaceFirst("-[^-/]*(-command.aot)$", "-26.0.1$1"));
-    Files.move(own, ofOtherJava);
-    Files.createFile(own); // As after a power failure.
-    Path killed = Files.createDirectories(Path.of(own + ".lock", "7", "raftctl-train-1"));
-    for (Path left = killed; !left.equals(own.getParent()); left = left.getParent()) {
+  void trainingIsRepeatedAfterAPowerFailure() throws Exception {
+    Path empty = Files.write(addCache(), new byte[0]);
+    Path killed = Files.createDirectories(Path.of(empty + ".lock", "7", "raftctl-train-1"));
+    for (Path left = killed; !left.equals(empty.getParent()); left = left.getParent()) {
       Files.setLastModifiedTime(left, FileTime.from(Instant.now().minusSeconds(600)));
     }
-    Files.createDirectories(own.resolveSibling("0-25-command.aot.lock").resolve("7"));
-    Files.createFile(own.resolveSibling("0-25-command.aot.7.tmp.config"));
 
-    order.run();
-    Await.until(
-        "only usable caches are left",
-        () -> {
-          try (Stream<Path> left = Files.list(own.getParent())) {
-            return Files.size(own) > 0 && Set.of(own, ofOtherJava).equals(left.collect(toSet()));
-          }
-        });
+    traced().with("RAFTCTL_JAVA_HOME", recordingJava().toString()).run();
+
+    assertThat(trainings()).isOne();
+    assertThat(empty).isNotEmptyFile();
+    assertThat(killed).doesNotExist();
   }
 
   @Test

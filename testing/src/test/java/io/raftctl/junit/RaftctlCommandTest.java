@@ -22,7 +22,8 @@ class RaftctlCommandTest {
   private static final String JAVA =
       """
       #!/bin/sh
-      for it; do case $it in -XX:AOTCacheOutput=*) echo new >"${it#*=}" ;; esac; done
+      for cache; do :; done
+      case $* in *train-cache*) echo new >"$cache" && rmdir "$cache.lock" ;; esac
       echo "$*"
       env
       """;
