@@ -177,6 +177,7 @@ public final class TestServer implements AutoCloseable {
   public void close() {
     channel.shutdownNow();
     io.close();
+    node.role = "follower"; // A leader would wait two seconds for a successor, which never comes.
     server.close();
   }
 }
