@@ -8,7 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Creates an AOT cache of the JVM, for the launcher and for the packages.
+/// Creates an AOT cache of the JVM. The launcher and `dist/make-tree` do that through
+/// [TrainCacheCommand].
 ///
 /// The name of a cache begins with the hash of its jar and a hyphen. All files of its training are
 /// in the folder `NAME.lock`, so that the next training can delete them if this one is killed. That
