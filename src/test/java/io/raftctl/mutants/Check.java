@@ -33,6 +33,7 @@ record Check(String name, List<String> tests, long seeds) {
   private static final String RAFT = "io/raftctl/raft";
   private static final String STORAGE = "io/raftctl/storage";
   private static final String ADMIN = "io/raftctl/service/admin";
+  private static final String SERVER = "io/raftctl/server";
   private static final Path TESTS = Path.of("src/test/java");
 
   /// The checks that may catch the mutant, the simulator last. Tests of a layer are included only
@@ -80,6 +81,12 @@ record Check(String name, List<String> tests, long seeds) {
     mutant.edits().forEach(edit -> layers.add(layer(edit.file())));
     layers.remove(RAFT);
     layers.remove(STORAGE);
+    if (layers.remove(SERVER)) {
+      // All tests of this layer take ten minutes, and need a browser and etcd.
+      List<String> tests =
+          List.of("io.raftctl.server.LargeMessageTest", "io.raftctl.server.http.ClientPortTest");
+      all.add(new Check("tests of the ports", tests, 0));
+    }
     for (String layer : layers) {
       all.add(new Check("unit tests", testsBelow(root, layer, new TreeSet<>()), 0));
     }
