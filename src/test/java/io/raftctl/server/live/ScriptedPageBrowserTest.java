@@ -172,7 +172,10 @@ class ScriptedPageBrowserTest {
   void linkLeadsToItsEventAlthoughItsTimeHasMoved() {
     try (Browser browser = Browser.start()) {
       browser.open("http://127.0.0.1:" + port.port() + "/");
-      browser.awaitText("#sentence", "writes work");
+      // At first the page stands at the election itself, and there is no earlier event.
+      Await.until(
+          "the page has passed the election",
+          () -> browser.run("return player.time > " + MINUTE).equals(true));
       browser.press(Keys.ARROW_LEFT);
       Await.until(
           "the address contains the moment",
