@@ -430,6 +430,16 @@ class RaftMembershipTest {
     }
 
     @Test
+    void nodeThatKnowsOfItsCommittedRemovalDoesNotCampaign() {
+      cluster.change(1, "2,3", "");
+      cluster.deliverAll();
+
+      cluster.tick(1, 4 * ELECTION_TICKS);
+
+      assertThat(cluster.take(sentBy(1))).isEmpty();
+    }
+
+    @Test
     void removedNodeDisturbsNoLeader() {
       cluster.change(1, "1,2", "");
       cluster.deliverAll();
