@@ -74,7 +74,7 @@ public final class SnapshotSaver {
   /// A snapshot could not be written, and none was written since.
   ///
   /// @param wasCheckpoint if not, the failure says nothing about the space for one
-  private record Failure(long retryTick, boolean wasCheckpoint) {}
+  private record Failure(long retryTick, boolean wasCheckpoint, boolean lackedSpace) {}
 
   private record Repair(BlockCopy copy, CompletableFuture<Void> done) {}
 
@@ -314,10 +314,10 @@ public final class SnapshotSaver {
     boolean wasWatched = space.isWatched();
     schedule.planSpace();
     if (wasWatched || space.isWatched()) {
-      // Another snapshot would free nothing, and a deletion has to enter the log first.
-      boolean isLogShortest = schedule.logBytes() == 0 && failure == null;
-      boolean needsSegment =
-          policy.isLogFull() && isLogShortest && !requests.contains(Request.SNAPSHOT);
+      // Another snapshot would free nothing, or does not fit even into the reserve. So a deletion
+      // has to enter the log first.
+      boolean isFutile = schedule.logBytes() == 0 && (failure == null || failure.lackedSpace);
+      boolean needsSegment = policy.isLogFull() && isFutile && !requests.contains(Request.SNAPSHOT);
       environment.saving().execute(needsSegment ? space::makeRoomForLog : this::restoreReserve);
     }
   }
@@ -424,7 +424,8 @@ public final class SnapshotSaver {
     activity = Activity.IDLE;
     IOException cause = result.failure();
     boolean isRetried = cause != null && (isRequested || failure != null);
-    failure = isRetried ? new Failure(ticks + RETRY_TICKS, wasCheckpoint) : null;
+    boolean lackedSpace = cause instanceof NoRoomException;
+    failure = isRetried ? new Failure(ticks + RETRY_TICKS, wasCheckpoint, lackedSpace) : null;
     if (result.isCheckpointCurrent()) {
       requests.remove(Request.CHECKPOINT);
       requests.remove(Request.REPLACEMENT);

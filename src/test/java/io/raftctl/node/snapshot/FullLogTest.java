@@ -29,6 +29,23 @@ class FullLogTest {
     assertThat(node.files(ReserveFile.NAME)).isNotEmpty();
   }
 
+  /// The next entry may be the compaction that makes the snapshot smaller.
+  @Test
+  void logGetsAPartOfTheReserveIfTheSnapshotDoesNotFit() {
+    node.isLogFull = false;
+    node.compact();
+    node.disk.limitAt("snapshot.tmp"::equals, 0);
+    assertThat(node.defragment()).isCompletedExceptionally();
+    node.disk.limit(Long.MAX_VALUE);
+    node.pass();
+    node.disk.limit(node.disk.used());
+    node.isLogFull = true;
+
+    node.pass();
+
+    assertThat(node.disk.freeBytes()).isEqualTo(ValueNode.OPTIONS.fileBytes());
+  }
+
   @Test
   void reserveStaysWhileASnapshotCanShortenTheLog() {
     node.applied(1);
