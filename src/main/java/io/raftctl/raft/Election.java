@@ -115,8 +115,8 @@ final class Election {
   }
 
   /// Requests the terms of the voters, although their answers do not matter. A voter that has lost
-  /// its snapshot may not know its learners. After this message it knows a node from which it can
-  /// request another snapshot.
+  /// its snapshot or an entry may not know its learners. After this message it knows a node from
+  /// which it can request a copy.
   private void contactVoters() {
     for (NodeId voter : state.otherVoters()) {
       state.out.sendNow(new Message.RequestTerm(state.id(), voter, state.term, 0));

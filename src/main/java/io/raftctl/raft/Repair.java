@@ -27,7 +27,8 @@ final class Repair {
   private final SnapshotTransfer snapshots;
   private final RepairRequests requests;
 
-  /// The nodes that have sent messages since this node lost the snapshot that names the members.
+  /// The nodes that have sent messages since this node lost a snapshot or an entry that names
+  /// members.
   private final NavigableSet<NodeId> senders = new TreeSet<>();
 
   /// The snapshot that is being fetched, or null.
@@ -105,6 +106,7 @@ final class Repair {
     }
     continueFetch();
     if (!state.log.isDamaged()) {
+      senders.clear();
       return;
     }
     switch (state.role) {
@@ -170,23 +172,24 @@ final class Repair {
     }
   }
 
-  /// Remembers the sender of a message.
+  /// Remembers the sender of a message, if it may be a member that this node has forgotten.
   void noteSender(NodeId node) {
-    if (state.log.lacksSnapshot()) {
+    if (state.log.lacksSnapshot()
+        || (state.log.isDamaged()
+            && !state.members().contains(node)
+            && state.log.hasLostConfiguration())) {
       senders.add(node);
     }
   }
 
   /// The nodes to ask: the other members by this node's log, and its leader, whose membership may
   /// be in a lost entry. A node whose removal is not known to be committed may have the only copy.
-  /// If the snapshot with the members is lost, every sender may be a member.
+  /// If a snapshot or an entry with members is lost, every sender may be a member.
   private NavigableSet<NodeId> peers() {
     NavigableSet<NodeId> peers = new TreeSet<>(state.others());
     peers.addAll(state.configurations.at(state.commitIndex).members());
     peers.remove(state.id());
-    if (state.log.lacksSnapshot()) {
-      peers.addAll(senders);
-    }
+    peers.addAll(senders);
     if (state.role instanceof Role.Follower follower && follower.leader != null) {
       peers.add(follower.leader);
     }

@@ -260,6 +260,24 @@ class RaftRepairTest {
       node.receive(reply(4, 1, log("1 1:{1,2,3+~4-}").subList(1, 2)));
       assertThat(node.raft().members().learners()).containsExactly(id(4));
     }
+
+    /// There is no leader, and only the lost entry names the learner.
+    @Test
+    void onlyVoterGetsTheEntryFromTheLearnerThatItAdded() {
+      CoreCluster cluster =
+          new CoreCluster(RaftConfig.Features.DEFAULT, RaftConfig.Limits.DEFAULT, 1, 2);
+      cluster.campaign(1);
+      cluster.change(1, "1", "2");
+      long added = cluster.raft(1).last().index();
+      letTimePass(cluster, Shorthand.ELECTION_TICKS);
+      cluster.restartWithout(1, added);
+      assertThat(cluster.raft(1).members().learners()).isEmpty();
+
+      letTimePass(cluster, 10 * Shorthand.ELECTION_TICKS);
+
+      assertThat(cluster.raft(1).members().learners()).containsExactly(id(2));
+      assertThat(cluster.raft(1).leads()).isTrue();
+    }
   }
 
   @Nested

@@ -266,6 +266,10 @@ public final class RaftLog {
         .orElse(0);
   }
 
+  public boolean hasLostConfiguration() {
+    return damaged.values().stream().anyMatch(entry -> entry.kind() == Entry.Kind.CONFIGURATION);
+  }
+
   /// Repairs the lost entries that are among `entries`.
   ///
   /// @return the repaired entries, to be written to the disk in this turn
