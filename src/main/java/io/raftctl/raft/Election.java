@@ -46,6 +46,19 @@ final class Election {
     return follower;
   }
 
+  /// Enters the newer term of a message. At a follower without room, a candidate restarts the
+  /// timeout only if it gets the vote. That timeout is longer than the candidate's, so a candidate
+  /// that cannot win would otherwise keep this node from ever campaigning.
+  void onNewerTerm(Message.WithTerm message) {
+    Role before = state.role;
+    Role.Follower follower = follow(message.term(), null);
+    if (message instanceof Message.RequestVote
+        && state.room.isShort()
+        && before instanceof Role.Follower waiting) {
+      follower.ticksLeft = waiting.ticksLeft;
+    }
+  }
+
   /// Handles a message that only the leader of this term sends: follows the leader, restarts the
   /// election timeout, and supports no candidate for the shortest election timeout.
   Role.Follower onLeaderMessage(NodeId leader) {

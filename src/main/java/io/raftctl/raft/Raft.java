@@ -215,7 +215,7 @@ public final class Raft {
       return false;
     }
     if (message.term() > state.term && !(message instanceof Message.RequestPreVote)) {
-      election.follow(message.term(), null);
+      election.onNewerTerm(message);
     }
     boolean stale = message.term() < state.term;
     if (stale

@@ -275,6 +275,23 @@ class RaftFullDiskTest {
       assertThat(paper.raft(1).term()).isEqualTo(1);
     }
 
+    /// Without PreVote, node 2 raises the term more often than the longer timeout of node 3 ends.
+    @Test
+    void campaignsAlthoughACandidateWithAShorterLogKeepsAsking() {
+      CoreCluster paper = CoreCluster.ofLogs("1", "1", "1 1:a");
+      paper.fill(3, A_LITTLE);
+      paper.deliver(vote(2, 3, 2, false)); // Starts the longer timeout.
+      paper.crash(1);
+
+      for (int tick = 0; tick < 8 * ELECTION_TICKS && !paper.raft(3).leads(); tick++) {
+        paper.tick(2, 1);
+        paper.tick(3, 1);
+        paper.deliverAll();
+      }
+
+      assertThat(paper.raft(3).leads()).isTrue();
+    }
+
     @Test
     void waitsForAllOthersIfItIsShortOfRoom() {
       cluster.fill(1, A_LITTLE);
