@@ -156,8 +156,10 @@ class DutiesEndToEndTest {
           StandardCopyOption.REPLACE_EXISTING);
     }
 
-    assertThat(awaitCheck("it is that of node 1", tls("admin")))
-        .contains("writes work", "wrong-certificate: Node 2");
+    awaitCheck("it is that of node 1", tls("admin"));
+    // On a busy machine there may be an election at any time.
+    assertThat(awaitCheck("writes work", tls("admin")))
+        .contains("wrong-certificate: Node 2", "it is that of node 1");
 
     second.destroyForcibly().waitFor();
     shell.startMember(2, addresses, "d2", tls("2"));
