@@ -48,7 +48,7 @@
     <skip.without-bypass>true</skip.without-bypass>
     <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
-    <!-- The locale is the one that the program sets at its start. Lincheck uses Unsafe, of which Java warns. -->
+    <!-- The locale is the one that the program sets at its start. Java would warn that Byte Buddy uses Unsafe. -->
     <jvm.tests>"${jvm.options}" -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
     <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
          process, which may be one of a test. The number of the process decides on its ports. -->
