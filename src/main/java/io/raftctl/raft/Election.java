@@ -46,9 +46,9 @@ final class Election {
     return follower;
   }
 
-  /// Enters the newer term of a message. At a follower without room, a candidate restarts the
-  /// timeout only if it gets the vote. That timeout is longer than the candidate's, so a candidate
-  /// that cannot win would otherwise keep this node from ever campaigning.
+  /// Enters the newer term of a message. A follower without room keeps its running timeout, unless
+  /// it then grants its vote. It waits longer than a candidate does, so a candidate that cannot win
+  /// would otherwise keep it from ever campaigning.
   void onNewerTerm(Message.WithTerm message) {
     Role before = state.role;
     Role.Follower follower = follow(message.term(), null);
