@@ -73,12 +73,16 @@ final class ClientMoves {
         schedule.follower() + " confirmed no entry");
   }
 
-  /// Sends a request for the key to each node. A node that does not answer is right, too.
+  /// Sends a request for the key to each running node. A node that does not answer is right, too.
   void ask(List<String> nodes, String type) {
     if (!network.takes(type)) {
       return;
     }
-    List<Call> calls = nodes.stream().map(node -> network.ask(node, type, schedule.key())).toList();
+    List<Call> calls =
+        nodes.stream()
+            .filter(network::isRunning)
+            .map(node -> network.ask(node, type, schedule.key()))
+            .toList();
     network.await(cluster.reactionMicros(), () -> calls.stream().allMatch(Call::isAnswered));
   }
 

@@ -246,6 +246,10 @@ public final class Network {
     record(new Step.Killed(now(), node));
   }
 
+  public boolean isRunning(String node) {
+    return awake.contains(node);
+  }
+
   /// Delivers a packet now, even if it is not allowed or has arrived before.
   public void deliver(Packet packet) {
     if (awake.contains(packet.to()) && programs.canReceive(packet)) {
