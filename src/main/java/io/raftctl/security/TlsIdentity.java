@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -59,7 +60,24 @@ public final class TlsIdentity {
       List<X509Certificate> chain,
       @Nullable PrivateKey key,
       List<X509Certificate> authorities,
-      List<FileTime> times) {}
+      List<FileState> states) {}
+
+  /// Changes when a file is written, replaced or made readable. The time alone would miss a new
+  /// file that has the time of the old one.
+  private record FileState(
+      FileTime modified, long size, @Nullable Object inode, boolean isReadable) {
+    static FileState of(Path file) throws IOException {
+      if (!Files.exists(file)) {
+        return new FileState(FileTime.fromMillis(0), 0, null, false);
+      }
+      BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+      return new FileState(
+          attributes.lastModifiedTime(),
+          attributes.size(),
+          attributes.fileKey(),
+          Files.isReadable(file));
+    }
+  }
 
   private record Observer(Runnable loaded, Consumer<String> failed) {}
 
@@ -73,7 +91,7 @@ public final class TlsIdentity {
   private volatile Function<X509Certificate, @Nullable String> objection = _ -> null;
   private volatile Content content;
   private volatile Content previous;
-  private List<FileTime> refused = List.of(); // Used by the thread that looks at the files.
+  private List<FileState> refused = List.of(); // Used by the thread that looks at the files.
 
   private TlsIdentity(TlsFiles files, Consumer<String> log) throws IOException {
     this.files = files;
@@ -94,7 +112,7 @@ public final class TlsIdentity {
   }
 
   private Content read(int version) throws IOException {
-    List<FileTime> times = times();
+    List<FileState> states = states();
     List<X509Certificate> chain =
         files.certificate() == null ? List.of() : PemFile.certificates(files.certificate());
     PrivateKey key = files.key() == null ? null : PemFile.key(files.key());
@@ -104,18 +122,18 @@ public final class TlsIdentity {
               .formatted(files.key(), files.certificate()));
     }
     return new Content(
-        version, chain, key, List.copyOf(PemFile.certificates(files.authorities())), times);
+        version, chain, key, List.copyOf(PemFile.certificates(files.authorities())), states);
   }
 
-  private List<FileTime> times() throws IOException {
-    List<FileTime> times = new ArrayList<>();
+  private List<FileState> states() throws IOException {
+    List<FileState> states = new ArrayList<>();
     for (Path file :
         Stream.of(files.certificate(), files.key(), files.authorities())
             .filter(Objects::nonNull)
             .toList()) {
-      times.add(Files.exists(file) ? Files.getLastModifiedTime(file) : FileTime.fromMillis(0));
+      states.add(FileState.of(file));
     }
-    return times;
+    return states;
   }
 
   /// Whether the two keys are a pair.
@@ -166,10 +184,10 @@ public final class TlsIdentity {
 
   /// Reads the files again if they have changed.
   private void refresh() {
-    List<FileTime> times = List.of();
+    List<FileState> states = List.of();
     try {
-      times = times();
-      if (times.equals(refused.isEmpty() ? content.times : refused)) {
+      states = states();
+      if (states.equals(refused.isEmpty() ? content.states : refused)) {
         return;
       }
       Content next = read(content.version + 1);
@@ -187,7 +205,7 @@ public final class TlsIdentity {
         listeners.forEach(Runnable::run);
       }
     } catch (IOException e) {
-      refused = times;
+      refused = states;
       log.accept("keeps using the old certificates: " + e.getMessage());
       observers.forEach(it -> it.failed.accept(String.valueOf(e.getMessage())));
     }

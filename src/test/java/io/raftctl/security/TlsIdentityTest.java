@@ -2,6 +2,7 @@ package io.raftctl.security;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,6 +103,39 @@ class TlsIdentityTest {
     // Between the replacements of the two files they do not fit, which may be logged first.
     Await.until("the change is logged", () -> log.contains("uses the changed certificates"));
     assertThat(identity.certificate()).isNotEqualTo(first);
+  }
+
+  /// Files that are written within milliseconds have the same time, as do all files of Nix.
+  @Test
+  void newFilesWithTheOldTimeAreTakenOver() throws Exception {
+    TlsIdentity identity = load();
+    X509Certificate first = identity.certificate();
+    authority.issue("2", NODE, Duration.ofDays(2));
+    for (String type : List.of(".key", ".crt")) {
+      Path old = folder.resolve("1" + type);
+      Path next = folder.resolve("2" + type);
+      Files.setLastModifiedTime(next, Files.getLastModifiedTime(old));
+      Files.move(next, old, REPLACE_EXISTING, ATOMIC_MOVE);
+    }
+    Await.until("the new one is used", () -> !first.equals(identity.certificate()));
+  }
+
+  /// As after a renewal by root. Root itself can read the key from the start.
+  @Test
+  void newKeyIsTakenOverOnceItIsReadable() throws Exception {
+    TlsIdentity identity = load();
+    X509Certificate first = identity.certificate();
+    authority.issue("2", NODE, Duration.ofDays(2));
+    Files.setPosixFilePermissions(folder.resolve("2.key"), Set.of());
+    for (String type : List.of(".key", ".crt")) {
+      Files.move(
+          folder.resolve("2" + type), folder.resolve("1" + type), REPLACE_EXISTING, ATOMIC_MOVE);
+    }
+    Await.until("the files have been read", () -> !log.isEmpty());
+
+    Files.setPosixFilePermissions(folder.resolve("1.key"), Set.of(OWNER_READ));
+
+    Await.until("the new one is used", () -> !first.equals(identity.certificate()));
   }
 
   /// A pipe blocks its reader until somebody has written to it, like a slow file system.
