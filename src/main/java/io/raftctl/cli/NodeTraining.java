@@ -53,6 +53,11 @@ final class NodeTraining {
 
   private static final long HISTORY_BYTES = 1 << 30;
 
+  private static final Duration ROUND = Duration.ofSeconds(1);
+
+  /// The only round of a quick training.
+  private static final Duration QUICK_ROUND = Duration.ofMillis(300);
+
   private static final Duration LOAD_TIME_MAX = Duration.ofSeconds(10);
 
   private NodeTraining() {}
@@ -135,7 +140,7 @@ final class NodeTraining {
   private static void putUnderLoad(
       Endpoints nodes, boolean isEtcd, int watchers, int valueBytes, int requests)
       throws InterruptedException {
-    Duration round = Duration.ofSeconds(1);
+    Duration round = requests == 1 ? QUICK_ROUND : ROUND;
     int keys = Math.min(requests, 2000);
     // The second connection goes to the follower, which forwards its puts.
     Load load =
@@ -176,7 +181,7 @@ final class NodeTraining {
 
   private static void runCommandsOfNodes(String endpoint, Path data, TlsIdentity identity) {
     Console console = TypicalCommands.quiet(endpoint, data).withCertificates(identity);
-    TypicalCommands.run(console);
+    TypicalCommands.runWithoutLog(console);
     Raftctl raftctl = new Raftctl(console);
     // Not one of the typical commands, because its stream needs many classes of a node. In the
     // cache for short commands, they would slow down all others.

@@ -37,8 +37,6 @@ final class TypicalCommands {
           List.of("keys"),
           List.of("submit", "put", "k", "two words"),
           List.of("submit", "no such command"),
-          List.of("log"),
-          List.of("log", "-o", "json"),
           List.of("status"),
           List.of("status", "-o", "json"),
           List.of("block", "--from", "1", "--to", "2"),
@@ -54,6 +52,14 @@ final class TypicalCommands {
   private TypicalCommands() {}
 
   static void run(Console console) {
+    runWithoutLog(console);
+    Raftctl raftctl = new Raftctl(console);
+    raftctl.run(List.of("log"));
+    raftctl.run(List.of("log", "-o", "json"));
+  }
+
+  /// For a cluster that has been under load, whose log would take seconds to print.
+  static void runWithoutLog(Console console) {
     Raftctl raftctl = new Raftctl(console);
     awaitLeader(raftctl, LEADER_TIME_MAX);
     COMMANDS.forEach(raftctl::run);
