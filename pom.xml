@@ -509,6 +509,7 @@
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-options</arg>
                 <arg>-Werror</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>

@@ -37,14 +37,14 @@ class SimulateCommandTest {
 
   @Test
   void equalSeedsHaveEqualTraces() {
-    JsonObject run = shell.run("simulate", "--seed", "7", "-o", "json").json();
+    JsonObject run = shell.run("simulate", "--seed", "5", "-o", "json").json();
 
-    assertThat(run.getLong("seed")).isEqualTo(7);
+    assertThat(run.getLong("seed")).isEqualTo(5);
     assertThat(run.getLong("seeds")).isEqualTo(1);
     assertThat(run.getLong("steps")).isPositive();
     assertThat(run.getLong("simulatedMicros")).isPositive();
     assertThat(run).doesNotContainKey("violation");
-    assertThat(shell.run("simulate", "--seed", "7", "-o", "json").json().getString("traceHash"))
+    assertThat(shell.run("simulate", "--seed", "5", "-o", "json").json().getString("traceHash"))
         .isEqualTo(run.getString("traceHash"));
   }
 

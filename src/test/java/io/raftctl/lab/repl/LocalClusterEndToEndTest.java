@@ -36,6 +36,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void dataSurvivesKillsAndTheNextStart() throws Exception {
     ProcessRun story =
         raftctl.script(

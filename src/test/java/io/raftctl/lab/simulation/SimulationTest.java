@@ -256,7 +256,7 @@ class SimulationTest {
 
     @Test
     void cancelledWriteThatIsStillSent() {
-      assertFound(Bugs.CANCELLATIONS_ARE_IGNORED, _ -> true, "cancellation:");
+      assertFound(Bugs.CANCELLATIONS_ARE_IGNORED, world -> world.nodes() == 3, "cancellation:");
     }
 
     /// Every unknown session is taken for a new one.
