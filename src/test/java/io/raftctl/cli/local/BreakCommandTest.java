@@ -42,7 +42,7 @@ class BreakCommandTest {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.of(3), OptionalInt.empty(), false, false)
-            .searchingFrom(Ports.anyBase());
+            .searchingFrom(Ports.randomBase());
     cluster =
         LocalCluster.start(
             plan,
@@ -142,7 +142,7 @@ class BreakCommandTest {
                 OptionalInt.empty(),
                 false,
                 true)
-            .searchingFrom(Ports.anyBase());
+            .searchingFrom(Ports.randomBase());
     LocalCluster apart =
         LocalCluster.start(
             plan,

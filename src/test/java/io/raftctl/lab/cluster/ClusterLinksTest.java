@@ -67,7 +67,7 @@ class ClusterLinksTest {
     ClusterPlan plan =
         new ClusterPlan(
                 "demo", directory, OptionalInt.of(nodes), OptionalInt.empty(), false, detached)
-            .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
+            .searchingFrom(Ports.randomBase()); // Each process of the tests has its own ports.
     return LocalCluster.start(
         plan, registry(), ShellNode.readyThenWaiting(), ClusterPreparation.NONE);
   }

@@ -34,7 +34,7 @@ class EphemeralClusterTest {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("raftctl-broken-1"));
     plan =
         new ClusterPlan("broken", directory, OptionalInt.of(1), OptionalInt.empty(), true, false)
-            .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
+            .searchingFrom(Ports.randomBase()); // Each process of the tests has its own ports.
   }
 
   @Test

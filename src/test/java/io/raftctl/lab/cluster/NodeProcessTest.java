@@ -52,7 +52,7 @@ class NodeProcessTest {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), ephemeral, false)
-            .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
+            .searchingFrom(Ports.randomBase()); // Each process of the tests has its own ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(
         plan, registry, ShellNode.readyThenWaiting(), ClusterPreparation.NONE);
