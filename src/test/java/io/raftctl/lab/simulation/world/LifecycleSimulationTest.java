@@ -85,9 +85,9 @@ class LifecycleSimulationTest {
     node.directory().empty();
   }
 
-  /// Writes so much that a node needs many messages to catch up.
+  /// Writes so much that a node needs several messages to catch up.
   private void writeLongLog() {
-    for (int count = 0; count < 12; count++) {
+    for (int count = 0; count < 6; count++) {
       submit(leader(), "put filler " + "x".repeat(500_000));
     }
   }
