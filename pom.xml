@@ -53,7 +53,7 @@
     <!-- Most tests end before C2 would save time. With the default sizes, classes and compiled code would cause
          full collections. The JDK reads http.keepAlive at the first connection of a process, which may be one of
          a test. The number of the process decides on its ports. -->
-    <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=256m -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
+    <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=256m -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
 
     <generated>${project.build.directory}/generated-sources</generated>
     <raftctl.jar>${project.basedir}/dist/raftctl.jar</raftctl.jar>

@@ -29,10 +29,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks the imports of the product, and each rule on a sample that breaks it.
 @Slow
 class ArchitectureTest {
+  /// Without the generated classes, to which the rules need only the references.
   private static final JavaClasses OURS =
       new ClassFileImporter()
           .withImportOption(location -> location.contains("/classes/"))
+          .withImportOption(location -> !location.contains("/io/raftctl/proto/"))
           .importPackages("io.raftctl");
+
   private static final Pattern SYSTEM_KNOWLEDGE =
       Pattern.compile(
           "/proc\\b|/bin/sh|\"/dev/|\"os\\.(name|arch)|Posix|\"(posix|unix):|AclFile"
@@ -62,15 +65,7 @@ class ArchitectureTest {
 
   @Test
   void noInstanceFieldIsPublic() {
-    fields()
-        .that()
-        .areNotStatic()
-        .and()
-        .areDeclaredInClassesThat()
-        .resideOutsideOfPackage("io.raftctl.proto..")
-        .should()
-        .notBePublic()
-        .check(OURS);
+    fields().that().areNotStatic().should().notBePublic().check(OURS);
   }
 
   /// A real node cannot import the simulator, by the rule for layers. So no flag, variable or file

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// After lasting faults, "writes work" is said exactly if a write commits.
 class HealthSimulationTest {
-  private static final long SETTLE_MICROS = 12_000_000;
+  private static final long ROUND_MICROS = 4_000_000;
   private static final long WRITE_MICROS = 5_000_000;
 
   private enum Fault {
@@ -146,7 +146,8 @@ class HealthSimulationTest {
     world = new ScriptedWorld(seed, config, RunObservers.none(), InjectedBug.NONE);
     world.cluster().useStore();
     world.begin();
-    settle();
+    world.pass(ROUND_MICROS);
+    assertThat(writes()).isTrue();
   }
 
   private NodeId anyNode(SplittableRandom random) {
@@ -157,7 +158,7 @@ class HealthSimulationTest {
   private void settle() {
     for (int round = 0; round < 3; round++) {
       var _ = writes();
-      world.pass(SETTLE_MICROS / 3);
+      world.pass(ROUND_MICROS);
     }
   }
 
