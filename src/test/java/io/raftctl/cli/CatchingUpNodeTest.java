@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell.Run;
+import io.raftctl.cli.log.LogCommandTest;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import java.io.IOException;

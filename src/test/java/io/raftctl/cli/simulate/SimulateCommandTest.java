@@ -1,9 +1,10 @@
-package io.raftctl.cli;
+package io.raftctl.cli.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;

@@ -1,8 +1,9 @@
-package io.raftctl.cli;
+package io.raftctl.cli.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
@@ -14,8 +15,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// The committed commands of a live node, as scripts read them.
-class LogCommandTest {
-  static final String THREE_ENTRIES =
+public class LogCommandTest {
+  public static final String THREE_ENTRIES =
       """
       {"index":1,"term":1,"kind":"no-op"}
       {"index":2,"term":1,"kind":"command","requestId":"r-1","command":"put k v"}

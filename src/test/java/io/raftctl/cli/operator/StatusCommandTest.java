@@ -1,7 +1,8 @@
-package io.raftctl.cli;
+package io.raftctl.cli.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;

@@ -1,4 +1,4 @@
-package io.raftctl.cli;
+package io.raftctl.cli.scenario;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.scenario.ScenarioCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.scenario.BuiltInScenarios;

@@ -1,9 +1,10 @@
-package io.raftctl.cli;
+package io.raftctl.cli.operator;
 
 import static io.raftctl.client.ScriptedNode.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;

@@ -1,8 +1,9 @@
-package io.raftctl.cli;
+package io.raftctl.cli.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import java.io.InputStream;
 import java.nio.file.Files;
