@@ -46,14 +46,15 @@
     <skip.cpu-bound>true</skip.cpu-bound>
     <test.processes>3</test.processes>
     <skip.without-bypass>true</skip.without-bypass>
-    <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. -->
+    <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. With
+         the default sizes, classes and compiled code would cause full collections. An object that survives one
+         collection usually lives long, so it is promoted early. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
     <!-- The locale is the one that the program sets at its start. Java would warn that Byte Buddy uses Unsafe. -->
     <jvm.tests>"${jvm.options}" -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
-    <!-- Most tests end before C2 would save time. With the default sizes, classes and compiled code would cause
-         full collections. The JDK reads http.keepAlive at the first connection of a process, which may be one of
-         a test. The number of the process decides on its ports. -->
-    <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=256m -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
+    <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
+         process, which may be one of a test. The number of the process decides on its ports. -->
+    <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
 
     <generated>${project.build.directory}/generated-sources</generated>
     <raftctl.jar>${project.basedir}/dist/raftctl.jar</raftctl.jar>
