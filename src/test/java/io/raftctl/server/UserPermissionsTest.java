@@ -10,6 +10,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.UserLogin;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.etcd.ThreeNodes;
+import io.raftctl.statemachine.access.TestUsers;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
 import io.raftctl.testing.Await;
@@ -30,7 +31,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,10 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// and `none` has no role. A `stranger` sends no login.
 @Slow
 class UserPermissionsTest {
-  /// The hash of the password `pw` with the lowest cost.
-  private static final String HASH =
-      OpenBSDBCrypt.generate("2a", "pw".getBytes(UTF_8), new byte[16], 4);
-
   private static final Pattern BYTES = Pattern.compile("<([^>]*)>");
   private static final List<String> USERS =
       List.of("none", "read", "write", "both", "readAll", "writeAll", "root");
@@ -151,7 +147,7 @@ class UserPermissionsTest {
   }
 
   private static void addUser(String name) {
-    manage("user/add", "{'name':'%s','hashedPassword':<%s>}".formatted(name, HASH));
+    manage("user/add", "{'name':'%s','hashedPassword':<%s>}".formatted(name, TestUsers.HASH));
   }
 
   /// Adds a role, and grants it to the user of the same name.
@@ -318,7 +314,7 @@ class UserPermissionsTest {
 
     assertThat(status("root", "/v1/tokens", "")).isEqualTo(403);
     logIn("root", "new");
-    manage("user/changepw", "{'name':'root','hashedPassword':<%s>}".formatted(HASH));
+    manage("user/changepw", "{'name':'root','hashedPassword':<%s>}".formatted(TestUsers.HASH));
     logIn("root", "pw");
   }
 
@@ -328,7 +324,7 @@ class UserPermissionsTest {
     Await.until("the file has the key", () -> !file.read().users().loginKey().isEmpty());
 
     assertThat(ask("root", "/v1/snapshot", "").body())
-        .contains(HASH)
+        .contains(TestUsers.HASH)
         .doesNotContain(file.read().users().loginKey());
   }
 

@@ -271,8 +271,10 @@ final class StoreOperations {
     for (int length : lengths) {
       EntryId id = new EntryId(term, first + entries.size());
       byte[] data = new byte[length];
+      int value = (int) ((31 * id.index() + 7 * term) % 255);
       for (int i = 0; i < length; i++) {
-        data[i] = (byte) (1 + (31 * id.index() + 7 * term + i) % 255);
+        value = value == 255 ? 1 : value + 1;
+        data[i] = (byte) value;
       }
       entries.add(new Entry(id, Entry.Kind.COMMAND, data));
     }

@@ -10,6 +10,7 @@ import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.lab.simulation.world.SimulatedServices;
+import io.raftctl.raft.NodeId;
 import io.raftctl.service.Caller;
 import io.raftctl.service.admin.TokenExpiry;
 import io.raftctl.statemachine.access.AccessToken;
@@ -49,10 +50,10 @@ class TokenExpiryTest {
   @Test
   void nodeRemovesAnExpiredTokenByItself() {
     createToken(1);
-    world.pass(MINUTE_MICROS);
+    passMinutes(1);
     assertThat(node.commands().node().access().all()).hasSize(1);
 
-    world.pass(61 * MINUTE_MICROS);
+    passMinutes(61);
     assertThat(node.commands().node().access().all()).isEmpty();
   }
 
@@ -62,15 +63,27 @@ class TokenExpiryTest {
     createToken(EXPIRY_MILLIS);
 
     clockMillis = EXPIRY_MILLIS + Duration.ofDays(2).toMillis();
-    world.pass(10 * MINUTE_MICROS);
+    passMinutes(10);
     clockMillis = 0;
-    world.pass(MINUTE_MICROS);
+    passMinutes(1);
     clockMillis = EXPIRY_MILLIS;
-    world.pass(58 * MINUTE_MICROS);
+    passMinutes(58);
     assertThat(node.commands().node().access().all()).hasSize(1);
 
-    world.pass(4 * MINUTE_MICROS);
+    passMinutes(4);
     assertThat(node.commands().node().access().all()).isEmpty();
+  }
+
+  /// The node runs for ten seconds of each minute, which is enough for two checks. It is paused for
+  /// the rest, because each of its ticks takes time to simulate.
+  private void passMinutes(int minutes) {
+    NodeId id = world.begun().getFirst();
+    for (int minute = 0; minute < minutes; minute++) {
+      world.pass(MINUTE_MICROS / 6);
+      assertThat(world.pause(id)).isTrue();
+      world.pass(5 * MINUTE_MICROS / 6);
+      assertThat(world.resume(id)).isTrue();
+    }
   }
 
   private void createToken(long expiryMillis) {

@@ -92,7 +92,9 @@ final class CoreInvariants {
   private void appliedEntriesAreCommitted(CoreNode node, Collection<CoreNode> nodes) {
     for (Entry entry : node.applied.subList(0, Math.min(node.applied.size(), committed.size()))) {
       Entry first = committed.get((int) entry.index() - 1);
-      require(first.equals(entry), node, "applied " + entry + " where others applied " + first);
+      if (!first.equals(entry)) {
+        throw violation(node, "applied " + entry + " where others applied " + first);
+      }
     }
     for (int index = committed.size(); index < node.applied.size(); index++) {
       Entry entry = node.applied.get(index);
@@ -111,7 +113,9 @@ final class CoreInvariants {
     for (int index = 0; index < committed.size(); index++) {
       Entry entry = committed.get(index);
       boolean later = node.raft().term() > committedIn.get(index);
-      require(!later || held(node.disk, entry), node, "lost committed " + entry);
+      if (later && !held(node.disk, entry)) {
+        throw violation(node, "lost committed " + entry);
+      }
     }
   }
 
@@ -124,12 +128,15 @@ final class CoreInvariants {
     while (count > 0 && !left.get(count - 1).id().equals(right.get(count - 1).id())) {
       count--;
     }
-    boolean match = left.subList(0, count).equals(right.subList(0, count));
-    require(match, one, "another prefix than " + other.id + " before entry " + (base + count));
+    if (!left.subList(0, count).equals(right.subList(0, count))) {
+      throw violation(one, "another prefix than " + other.id + " before entry " + (base + count));
+    }
   }
 
   private static List<Entry> after(long index, MemoryDisk disk) {
-    return disk.entries().stream().filter(entry -> entry.index() > index).toList();
+    List<Entry> entries = disk.entries();
+    int skipped = (int) Math.min(index - disk.base().index(), entries.size());
+    return entries.subList(skipped, entries.size());
   }
 
   /// Whether the disk has the entry in its log or in a snapshot.
@@ -139,7 +146,11 @@ final class CoreInvariants {
 
   private static void require(boolean condition, CoreNode node, String otherwise) {
     if (!condition) {
-      throw new AssertionError("node " + node.id + " has " + otherwise);
+      throw violation(node, otherwise);
     }
+  }
+
+  private static AssertionError violation(CoreNode node, String what) {
+    return new AssertionError("node " + node.id + " has " + what);
   }
 }

@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,7 @@ import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
+import io.raftctl.statemachine.access.TestUsers;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.io.UncheckedIOException;
@@ -55,7 +57,7 @@ class AuthStreamsTest {
   static void start(@TempDir Path folder) throws Exception {
     nodes = new ThreeNodes(folder);
     http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    auth("user/add", "{'name':'root','password':'pw'}");
+    addUser("root");
     auth("user/grant", "{'user':'root','role':'root'}");
     enable();
   }
@@ -89,6 +91,11 @@ class AuthStreamsTest {
     return answer.body();
   }
 
+  private static void addUser(String name) throws Exception {
+    String hash = Base64.getEncoder().encodeToString(TestUsers.HASH.getBytes(UTF_8));
+    auth("user/add", "{'name':'%s','hashedPassword':'%s'}".formatted(name, hash));
+  }
+
   private static String logIn(String user) throws Exception {
     return auth("authenticate", "{'name':'%s','password':'pw'}".formatted(user))
         .strip()
@@ -97,7 +104,7 @@ class AuthStreamsTest {
 
   /// Adds a user with a role of the same name, and logs in.
   private static String user(String name, String... prefixes) throws Exception {
-    auth("user/add", "{'name':'%s','password':'pw'}".formatted(name));
+    addUser(name);
     auth("role/add", "{'name':'%s'}".formatted(name));
     auth("user/grant", "{'user':'%s','role':'%1$s'}".formatted(name));
     for (String prefix : prefixes) {

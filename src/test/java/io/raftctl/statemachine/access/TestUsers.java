@@ -3,10 +3,14 @@ package io.raftctl.statemachine.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.security.Passwords;
 import io.raftctl.statemachine.access.UserChange.Kind;
 
 /// Tables with users, for tests.
 public final class TestUsers {
+  /// The hash of the password `pw` with the lowest cost, so that a login takes little time.
+  public static final String HASH = Passwords.hash("pw", 4);
+
   private TestUsers() {}
 
   /// Auth is on. `root` may do everything, `ann` may read and write `app/`, and only write `box`.
