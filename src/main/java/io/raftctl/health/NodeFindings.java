@@ -175,7 +175,7 @@ public final class NodeFindings {
           new HealthFinding(
               Kind.FREQUENT_ELECTIONS,
               null,
-              "The leader has changed %d times in five minutes; the election timeout is %s."
+              "A leader was elected %d times in five minutes; the election timeout is %s."
                   .formatted(
                       progress.recentLeaderChanges(),
                       Amounts.millis(progress.electionTimeoutMillis())),

@@ -118,7 +118,7 @@ class ClusterHealthTest {
           1>3.lag=200000 | 1 | lagging-follower | 200000 entries
           1.roundTripMicros={"2":900000} | 1 | slow-link | 900 ms
           3>1.clockAheadMillis=-6000 3>2.clockAheadMillis=-6000 | 1 | clock-skew | 6 s behind
-          1.recentLeaderChanges=4 2.recentLeaderChanges=5 | 1 | frequent-elections | 4 times
+          1.recentLeaderChanges=4 2.recentLeaderChanges=5 | 1 | frequent-elections | elected 4 times
           2.certificates=[{"expiryMillis":9000}] | 1 | certificate-expiry | expires on
           2.version="" 1>2.clockAheadMillis=6000 | 1 | mixed-versions | node 2 runs an earlier
           """)
