@@ -50,8 +50,9 @@
          the default sizes, classes and compiled code would cause full collections. An object that survives one
          collection usually lives long, so it is promoted early. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
-    <!-- The locale is the one that the program sets at its start. Java would warn that Byte Buddy uses Unsafe. -->
-    <jvm.tests>"${jvm.options}" -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
+    <!-- The locale is the one that the program sets at its start. Java would warn that Byte Buddy uses Unsafe,
+         and SLF4J that the tests' libraries have no logger. -->
+    <jvm.tests>"${jvm.options}" -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dslf4j.internal.verbosity=ERROR -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
     <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
          process, which may be one of a test. The number of the process decides on its ports. -->
     <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=3 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
