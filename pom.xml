@@ -48,7 +48,8 @@
     <skip.without-bypass>true</skip.without-bypass>
     <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. With
          the default sizes, classes and compiled code would cause full collections. An object that survives one
-         collection usually lives long, so it is promoted early. -->
+         collection usually lives long, so it is promoted early. .mvn/jvm.config tunes Maven's own Java in a
+         similar way, and hides the warnings of the SBOM's validator about CycloneDX's schema. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
     <!-- The locale is the one that the program sets at its start. Java would warn that Byte Buddy uses Unsafe,
          and SLF4J that the tests' libraries have no logger. -->
