@@ -6,7 +6,7 @@
 
   <groupId>io.raftctl</groupId>
   <artifactId>raftctl</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>raftctl</name>
   <description>A durable Raft cluster to run, script, break and see</description>
   <licenses>
@@ -155,7 +155,13 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
-      <version>3.30.16</version>
+      <version>3.30.17</version>
+    </dependency>
+    <!-- The byte-order marks of text files. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>2.22.0</version>
     </dependency>
     <!-- The configuration files of etcd. -->
     <dependency>
@@ -184,7 +190,7 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>1.10.0</version>
     </dependency>
-    <!-- Issues certificates, reads keys in old formats, and hashes passwords. -->
+    <!-- Issues certificates, reads PEM files, and hashes passwords. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -708,7 +714,7 @@
               <outputFile>${project.build.directory}/raftctl.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
-                <!-- Only what certificates, passwords and the curve P-256 need: the rest is four times as large. -->
+                <!-- Only what certificates, keys and passwords need: the rest is four times as large. -->
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <includes>
@@ -719,21 +725,13 @@
                     <include>org/bouncycastle/cms/CMSException*</include>
                     <include>org/bouncycastle/crypto/*</include>
                     <include>org/bouncycastle/crypto/generators/*BCrypt*</include>
-                    <include>org/bouncycastle/crypto/constraints/*</include>
-                    <include>org/bouncycastle/crypto/generators/ECKeyPairGenerator*</include>
-                    <include>org/bouncycastle/crypto/params/*</include>
-                    <include>org/bouncycastle/crypto/signers/*DSA*</include>
-                    <include>org/bouncycastle/crypto/signers/Utils*</include>
                     <include>org/bouncycastle/internal/**</include>
-                    <include>org/bouncycastle/math/*</include>
-                    <include>org/bouncycastle/math/ec/*</include>
-                    <include>org/bouncycastle/math/ec/custom/sec/SecP256R1*</include>
-                    <include>org/bouncycastle/math/ec/endo/*</include>
-                    <include>org/bouncycastle/math/field/*</include>
-                    <include>org/bouncycastle/math/raw/*</include>
                     <include>org/bouncycastle/jcajce/io/**</include>
                     <include>org/bouncycastle/jcajce/util/**</include>
+                    <include>org/bouncycastle/openssl/*</include>
+                    <include>org/bouncycastle/openssl/jcajce/JcaPEMKeyConverter*</include>
                     <include>org/bouncycastle/operator/**</include>
+                    <include>org/bouncycastle/pkcs/*</include>
                     <include>org/bouncycastle/util/**</include>
                   </includes>
                 </filter>

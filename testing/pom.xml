@@ -6,7 +6,7 @@
 
   <groupId>io.raftctl</groupId>
   <artifactId>raftctl-testing</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>raftctl-testing</name>
   <description>A raftctl cluster for JUnit tests</description>
   <!-- Its tests need dist/raftctl.jar, which the project in the folder above builds. -->

@@ -23,7 +23,7 @@
     <dependency>
       <groupId>io.raftctl</groupId>
       <artifactId>raftctl-testing</artifactId>
-      <version>0.7.0</version>
+      <version>0.8.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -157,7 +157,7 @@ public enum EtcdError {
     UNAUTHENTICATED
   }
 
-  /// Joining nodes of all releases recognize this message, so it must not change.
+  /// Joining nodes recognize this message, so it must not change.
   private static final String WITHOUT_USER = "Auth is on, and the request has no user";
 
   private final ErrorCode code;
@@ -185,7 +185,7 @@ public enum EtcdError {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// @return null if only a later release knows the word
+  /// @return null for an unknown word, such as one of a later release
   public static @Nullable EtcdError ofWord(String word) {
     for (EtcdError refusal : values()) {
       if (refusal.word().equals(word)) {
@@ -216,8 +216,7 @@ public enum EtcdError {
             ErrorCode.DENIED, WITHOUT_USER, "give --user and --password-file, or --token-file");
   }
 
-  /// The refusal with this text, for etcd's protocol and for the JSON of nodes before 0.5.0; null
-  /// if it is another problem.
+  /// The refusal with this text, for etcd's protocol and the relay; null if it is another problem.
   public static @Nullable EtcdError find(String message) {
     for (EtcdError refusal : values()) {
       if (message.equals(refusal.text) || message.startsWith(refusal.text + ": ")) {

@@ -48,13 +48,10 @@ public record Problem(
     if (code == null) {
       return null;
     }
-    String message = json.getString("message", code);
-    // Nodes before 0.5.0 send no such field.
-    String reason = json.getString("reason");
-    EtcdError etcdError = reason == null ? EtcdError.find(message) : EtcdError.ofWord(reason);
+    EtcdError etcdError = EtcdError.ofWord(json.getString("reason", ""));
     return new Problem(
         ErrorCode.of(code),
-        message,
+        json.getString("message", code),
         json.getString("hint", ""),
         null, // A client knows the id of its request.
         json.getString("leader"),
@@ -103,7 +100,7 @@ public record Problem(
 
   /// Reads a [#line] that a node has sent.
   ///
-  /// @param hint null if the node sends it only in the line, as earlier releases and the relay do
+  /// @param hint null if the node sends it only in the line, as the relay does
   public static Problem received(ErrorCode code, String line, @Nullable String hint) {
     int end = line.lastIndexOf("; " + (hint == null ? "" : hint));
     return end < 0 || "".equals(hint)

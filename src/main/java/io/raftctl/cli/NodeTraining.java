@@ -5,7 +5,6 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.status.Members;
 import io.raftctl.cli.node.ForegroundNode;
-import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.benchmark.Load;
@@ -180,9 +179,9 @@ final class NodeTraining {
   }
 
   private static void runCommandsOfNodes(String endpoint, Path data, TlsIdentity identity) {
-    Console console = TypicalCommands.quiet(endpoint, data).withCertificates(identity);
-    TypicalCommands.runWithoutLog(console);
-    Raftctl raftctl = new Raftctl(console);
+    TypicalCommands.runWithoutLog(TypicalCommands.quiet(endpoint, data).withCertificates(identity));
+    // A second console, because those commands have read the input of the first.
+    Raftctl raftctl = new Raftctl(TypicalCommands.quiet(endpoint, data).withCertificates(identity));
     // Not one of the typical commands, because its stream needs many classes of a node. In the
     // cache for short commands, they would slow down all others.
     raftctl.run(List.of("submit", "-"));

@@ -13,7 +13,6 @@ import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
-import io.raftctl.security.QuickTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,9 +76,6 @@ final class TrainCacheCommand extends Subcommand {
   }
 
   private static void trainForCommands(Path data, boolean tls) {
-    if (tls) {
-      QuickTls.prepare();
-    }
     ClusterPlan plan =
         ClusterPlan.temporary("train", new ClusterDirectory(data.resolve("cluster")), 1)
             .searchingFrom(Ports.anyBase()); // The usual ports are left to the user's clusters.

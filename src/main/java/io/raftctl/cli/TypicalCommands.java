@@ -37,6 +37,7 @@ final class TypicalCommands {
           List.of("keys"),
           List.of("submit", "put", "k", "two words"),
           List.of("submit", "no such command"),
+          List.of("put", "k", "-"),
           List.of("status"),
           List.of("status", "-o", "json"),
           List.of("block", "--from", "1", "--to", "2"),

@@ -42,7 +42,6 @@ public final class AdminClient {
 
   private static final Duration TRANSFER_POLL = Duration.ofMillis(50);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
-  private static final String NO_TOKENS = "does not know tokens";
 
   private final ClusterClient cluster;
 
@@ -64,11 +63,7 @@ public final class AdminClient {
   }
 
   public ClusterHealth health() {
-    try {
-      return Survey.health(endpoints(), cluster.deadline());
-    } catch (ClusterException e) {
-      throw lacking("does not report its health", e);
-    }
+    return Survey.health(endpoints(), cluster.deadline());
   }
 
   /// Requests a transfer of the leadership, and waits until a node leads a later term, or until the
@@ -151,12 +146,8 @@ public final class AdminClient {
   }
 
   public TokenList tokens() {
-    try {
-      return cluster.callLeader(
-          Kind.READ, cluster.deadline(), node -> node.get("/v1/tokens", TokenList::of));
-    } catch (ClusterException e) {
-      throw lacking(NO_TOKENS, e);
-    }
+    return cluster.callLeader(
+        Kind.READ, cluster.deadline(), node -> node.get("/v1/tokens", TokenList::of));
   }
 
   /// Adds an access token. The cluster gets its hash instead of its text.
@@ -183,33 +174,8 @@ public final class AdminClient {
     try {
       return change(Kind.TOKEN_CHANGE, path, request, TokenList::of);
     } catch (ClusterException e) {
-      throw lacking(NO_TOKENS, e)
-          .ifUnknown("whether the tokens have changed", "check with 'raftctl token ls'");
+      throw e.ifUnknown("whether the tokens have changed", "check with 'raftctl token ls'");
     }
-  }
-
-  private ClusterException lacking(String lacks, ClusterException e) {
-    return e.is(ErrorCode.NOT_FOUND)
-        ? upgradeNeeded(lacks, tooOld("a node runs an earlier release", lacks))
-        : e;
-  }
-
-  /// The error if a node does not know a route. It names all nodes of an earlier release, because
-  /// each of them needs the upgrade.
-  ///
-  /// @param lacks what that release does not do, such as "does not know tokens"
-  /// @param unnamed the error if no such node is known
-  public ClusterException upgradeNeeded(String lacks, ClusterException unnamed) {
-    try {
-      String nodes = status().earlierReleases();
-      return nodes.isEmpty() ? unnamed : tooOld(nodes, lacks);
-    } catch (ClusterException e) {
-      return unnamed;
-    }
-  }
-
-  private static ClusterException tooOld(String nodes, String lacks) {
-    return ClusterException.unavailable(nodes + ", which " + lacks, "upgrade the nodes");
   }
 
   /// A snapshot that a node is sending. It contains its own checksums and its own end mark.
@@ -255,8 +221,7 @@ public final class AdminClient {
           node -> node.get("/v1/usage?" + query, json -> json.has("prefixes") ? json : null));
     } catch (ClusterException e) {
       throw e.is(ErrorCode.NOT_FOUND)
-          ? ClusterException.unavailable(
-              "the node shows no sizes", "it needs release 0.6.0 and the built-in store")
+          ? ClusterException.unavailable("the node shows no sizes", "it needs the built-in store")
           : e;
     }
   }
@@ -402,7 +367,7 @@ public final class AdminClient {
     try {
       return reader.next(node -> endpoints().node(node, cluster.deadline()).events());
     } catch (ClusterException e) {
-      throw lacking("does not send events", new ClusterException(endpoints().helped(e.problem())));
+      throw new ClusterException(endpoints().helped(e.problem()));
     }
   }
 

@@ -39,7 +39,7 @@ public final class EtcdRefusal {
                   ErrorCode.DENIED,
                   "this certificate, token or user does not allow the request",
                   "use another one, or keys that it is allowed to use");
-          // A member of an earlier release prevents it.
+          // A leader of 0.7.0 has no revisions while a member holds back their format.
           case NOT_CAPABLE -> new Problem(ErrorCode.NOT_FOUND, message, "");
           case COMPACTED ->
               new Problem(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param requestId the request that submitted it, or null
 /// @param command the client's bytes; empty for other kinds
 /// @param text the command as text; null if it is no text, and for other kinds
-/// @param description other content in words; null if the node gives none
+/// @param description other content in words; empty if there is none
 /// @param applied whether the command, or the change of tokens, was applied; null if the node
 ///   cannot know, and for other kinds
 public record LogEntry(
@@ -24,7 +24,7 @@ public record LogEntry(
     @Nullable String requestId,
     byte[] command,
     @Nullable String text,
-    @Nullable String description,
+    String description,
     @Nullable Boolean applied) {
 
   /// The kind of an entry that holds a client's command.
@@ -47,7 +47,7 @@ public record LogEntry(
           json.getString("requestId"),
           command,
           text,
-          json.getString("description"),
+          json.getString("description", ""),
           json.isBoolean("applied") ? json.getBoolean("applied") : null);
     } catch (IllegalArgumentException e) {
       return null;

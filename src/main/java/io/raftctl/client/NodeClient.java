@@ -71,8 +71,8 @@ public final class NodeClient {
     return deadline;
   }
 
-  /// @throws ClusterException if no client can use the address, which release 0.1.0 has accepted
-  ///   for members
+  /// @throws ClusterException if no client can use the address. A log of release 0.1.0 may have
+  ///   such a member
   public static NodeClient at(String address, ClientCredentials credentials, Duration timeout) {
     try {
       return new NodeClient(Address.parseEndpoint(address), credentials, Deadline.after(timeout));
@@ -111,15 +111,7 @@ public final class NodeClient {
   /// @param time the time after which the node ends the cut; null for none
   public BlockedLinks setLinks(
       boolean blocked, Map<String, String> links, @Nullable Duration time) {
-    try {
-      return change(blocked ? "/v1/block" : "/v1/unblock", lasting(links, time), BlockedLinks::of);
-    } catch (AttemptException e) {
-      if (e.problem().message().startsWith("unknown field 'forMillis'")) {
-        throw ClusterException.unavailable(
-            "a node runs an earlier release, which does not know --for", "upgrade the nodes");
-      }
-      throw e;
-    }
+    return change(blocked ? "/v1/block" : "/v1/unblock", lasting(links, time), BlockedLinks::of);
   }
 
   /// Delays the messages that the node sends.
@@ -286,7 +278,7 @@ public final class NodeClient {
               : new Problem(
                   ErrorCode.FAILED,
                   address + " does not answer like a raftctl node",
-                  "check the host and the port");
+                  "check the host, the port and the node's release");
     }
     boolean isFollower = problem.code() == ErrorCode.NOT_LEADER; // No command reports this code.
     return new AttemptException(

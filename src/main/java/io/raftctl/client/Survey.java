@@ -176,8 +176,8 @@ final class Survey<T> implements AutoCloseable {
   /// The first conclusive status, or else the best one by the deadline or an interrupt, or after a
   /// shorter wait for the other endpoints.
   ///
-  /// Queries one node, whose answer is usually enough, and another one whenever an answer is late,
-  /// not conclusive, or from release 0.1.0, which leaves out the newer fields of the other nodes.
+  /// Queries one node, whose answer is usually enough, and another one whenever an answer is late
+  /// or not conclusive.
   static ClusterStatus status(Endpoints endpoints, Deadline deadline) {
     ClusterStatus best = null;
     Deadline end = deadline;
@@ -187,16 +187,12 @@ final class Survey<T> implements AutoCloseable {
             endpoints.credentials(), "/v1/cluster", ClusterStatus::of, deadline)) {
       survey.ask(rest.removeFirst());
       while (survey.pending > 0 && !end.isOver()) {
-        boolean isEnough = best != null && isConclusive(best);
-        Reply<ClusterStatus> reply =
-            survey.next(rest.isEmpty() && !isEnough ? end.remaining() : HEDGE);
+        Reply<ClusterStatus> reply = survey.next(rest.isEmpty() ? end.remaining() : HEDGE);
         if (reply == null && (rest.isEmpty() || Thread.currentThread().isInterrupted())) {
           break;
         }
         ClusterStatus status = reply == null ? null : reply.value;
-        if (status != null
-            && isConclusive(status)
-            && status.reports().stream().anyMatch(it -> it.details().formats().newest() != null)) {
+        if (status != null && isConclusive(status)) {
           return status;
         }
         best = status != null && (best == null || isBetter(status, best)) ? status : best;

@@ -2,6 +2,7 @@ package io.raftctl.health;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.health.HealthFinding.Kind;
 import java.util.ArrayList;
@@ -123,20 +124,13 @@ public record ClusterHealth(
   private HealthFinding mixedVersions() {
     String versions =
         nodes.stream()
-            .map(
-                node ->
-                    "node %s runs %s"
-                        .formatted(
-                            node.id(),
-                            node.isMeasured()
-                                ? node.measurements().version()
-                                : "an earlier release"))
+            .map(node -> "node %s runs %s".formatted(node.id(), node.measurements().version()))
             .collect(Collectors.joining(", "));
     return new HealthFinding(
         Kind.MIXED_VERSIONS,
         null,
         "The releases differ: " + versions + ".",
-        "Upgrade and restart the older nodes, one at a time (docs/operate/upgrades.md).");
+        "Finish the upgrade. A rolling upgrade cannot skip a release (docs/operate/upgrades.md).");
   }
 
   public JsonObject json() {
@@ -152,12 +146,13 @@ public record ClusterHealth(
 
   /// Null if the JSON is not such an object.
   public static @Nullable ClusterHealth of(JsonObject json) {
-    if (!json.has("findings")) {
+    List<JsonObject> nodes = Json.objects(json, "nodes");
+    if (nodes == null || !nodes.stream().allMatch(NodeHealth::isHealth)) {
       return null;
     }
     SortedMap<String, String> members = new TreeMap<>();
     json.getObject("members", new JsonObject())
         .forEach((id, address) -> members.put(id, String.valueOf(address)));
-    return new ClusterHealth(members, Measurements.list(json, "nodes", NodeHealth::of));
+    return new ClusterHealth(members, nodes.stream().map(NodeHealth::of).toList());
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.health;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Amounts;
 import io.raftctl.api.JsonData;
+import io.raftctl.health.Duty.Consequence;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -12,8 +13,24 @@ import java.util.stream.Stream;
 ///   seconds in which the process did not run
 /// @param error the system's own words, without keys or values; empty if the duty is only behind
 public record DutyReport(Duty duty, long millis, String error) {
+  /// A program that has ended once is running again by then.
+  private static final long PROGRAM_RESTART_MILLIS = 2_000;
+
   public boolean fails() {
     return !error.isEmpty();
+  }
+
+  /// A program may take long for a command on all nodes at once, so they stay ready meanwhile.
+  public boolean endsReadiness(boolean hasProgram) {
+    boolean waitsForProgram = hasProgram && duty.has(Consequence.ANSWERS_NOTHING) && !fails();
+    return duty.has(Consequence.NOT_READY) && !waitsForProgram;
+  }
+
+  /// A program that is only slow may be as slow on each node, and its command must stay with one
+  /// leader until it is skipped.
+  public boolean endsLeadership() {
+    return duty.has(Consequence.HANDS_OVER)
+        && (duty != Duty.RUN_PROGRAM || (fails() && millis >= PROGRAM_RESTART_MILLIS));
   }
 
   /// The rest of a sentence that begins with the node.

@@ -151,7 +151,7 @@ final class LinkFindings {
                 target,
                 cluster.members().get(target),
                 failure.detail());
-    NodeHealth running = cluster.node(target).filter(NodeHealth::isMeasured).orElse(null);
+    NodeHealth running = cluster.node(target).orElse(null);
     boolean isOfNetwork = failure.cause().compareTo(LinkFailure.Cause.REFUSED) >= 0;
     if (running == null || !isOfNetwork) {
       Kind kind =

@@ -4,11 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +26,8 @@ public record Measurements(
     Progress progress,
     List<Peer> peers,
     List<Certificate> certificates) {
-  /// The fields of `progress` in which release 0.6.0 reports and reads three of the duties.
-  private static final Map<Duty, String> RELEASED_FIELDS =
-      new EnumMap<>(
-          Map.of(
-              Duty.APPEND, "blockedMillis",
-              Duty.COMMIT, "commitStalledMillis",
-              Duty.APPLY, "applyStalledMillis"));
-
-  /// For a node of a release before 0.6.0.
-  public static final Measurements NONE = of(new JsonObject());
-
   /// @param dataBytes the size of keys and history
-  /// @param snapshotBytes as in [DiskMargin]; 0 for releases before 0.7.0
+  /// @param snapshotBytes as in [DiskMargin]
   /// @param freeBytes that of the disk; null if it is unknown
   /// @param heapUsedBytes the heap that keys and sessions take, without garbage
   public record Space(
@@ -65,7 +50,7 @@ public record Measurements(
     static Space of(JsonObject json) {
       return new Space(
           json.getLong("dataBytes"),
-          Objects.requireNonNullElse(Json.number(json, "snapshotBytes"), 0L),
+          json.getLong("snapshotBytes"),
           Json.number(json, "freeBytes"),
           json.getLong("heapUsedBytes"),
           json.getLong("heapBytes"),
@@ -81,7 +66,7 @@ public record Measurements(
       long recentLeaderChanges,
       long electionTimeoutMillis,
       long retransmittedPercent) {
-    JsonData json() {
+    JsonObject json() {
       return JsonData.of("slowSyncMillis", slowSyncMillis)
           .and("recentLeaderChanges", recentLeaderChanges)
           .and("electionTimeoutMillis", electionTimeoutMillis)
@@ -172,19 +157,20 @@ public record Measurements(
     return report(duty).isPresent();
   }
 
+  /// Whether a reported duty has this consequence.
+  public boolean has(Duty.Consequence consequence) {
+    return duties.stream().anyMatch(report -> report.duty().has(consequence));
+  }
+
   public JsonObject json() {
-    JsonObject delays = progress.json();
-    RELEASED_FIELDS.forEach(
-        (duty, field) -> delays.put(field, report(duty).map(DutyReport::millis).orElse(0L)));
     return JsonData.of("version", version)
         .and("clockMillis", clockMillis)
         .and("voters", new JsonArray(voters))
         .and("oldVoters", new JsonArray(oldVoters))
         .and("alarm", alarm)
         .and("duties", new JsonArray(duties.stream().map(DutyReport::json).toList()))
-        .and("programFails", reports(Duty.RUN_PROGRAM))
         .and("space", space.json())
-        .and("progress", delays)
+        .and("progress", progress.json())
         .and("peers", new JsonArray(peers.stream().map(Peer::json).toList()))
         .and("certificates", new JsonArray(certificates.stream().map(Certificate::json).toList()));
   }
@@ -196,31 +182,14 @@ public record Measurements(
         Json.texts(json, "voters"),
         Json.texts(json, "oldVoters"),
         json.getBoolean("alarm"),
-        json.has("duties")
-            ? list(json, "duties", DutyReport::of).stream().flatMap(Optional::stream).toList()
-            : dutiesOfRelease06(json),
+        list(json, "duties", DutyReport::of).stream().flatMap(Optional::stream).toList(),
         Space.of(json.getObject("space", new JsonObject())),
         Progress.of(json.getObject("progress", new JsonObject())),
         list(json, "peers", Peer::of),
         list(json, "certificates", Certificate::of));
   }
 
-  private static List<DutyReport> dutiesOfRelease06(JsonObject json) {
-    List<DutyReport> duties = new ArrayList<>();
-    RELEASED_FIELDS.forEach(
-        (duty, field) -> {
-          long millis = json.getObject("progress", new JsonObject()).getLong(field);
-          if (millis > 0) {
-            duties.add(new DutyReport(duty, millis, ""));
-          }
-        });
-    if (json.getBoolean("programFails")) {
-      duties.add(new DutyReport(Duty.RUN_PROGRAM, 0, "it does not run, or does not answer"));
-    }
-    return duties;
-  }
-
-  static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {
+  private static <T> List<T> list(JsonObject json, String name, Function<JsonObject, T> read) {
     List<JsonObject> elements = Json.objects(json, name);
     return elements == null ? List.of() : elements.stream().map(read).toList();
   }

@@ -11,11 +11,6 @@ public record NodeHealth(NodeReport status, Measurements measurements) {
     return status.id();
   }
 
-  /// Whether the node's release reports measurements.
-  public boolean isMeasured() {
-    return !measurements.version().isEmpty();
-  }
-
   Optional<Measurements.Peer> peer(String id) {
     return measurements.peers().stream().filter(peer -> peer.id().equals(id)).findFirst();
   }
@@ -28,8 +23,13 @@ public record NodeHealth(NodeReport status, Measurements measurements) {
   JsonObject json() {
     JsonObject json = status.json();
     json.remove("program");
-    json.put("measurements", isMeasured() ? measurements.json() : null);
+    json.put("measurements", measurements.json());
     return json;
+  }
+
+  /// Whether the JSON is the health of a node.
+  static boolean isHealth(JsonObject json) {
+    return json.getObject("measurements", new JsonObject()).has("duties");
   }
 
   static NodeHealth of(JsonObject json) {

@@ -2,6 +2,7 @@ package io.raftctl.health;
 
 import io.raftctl.api.Amounts;
 import io.raftctl.api.status.NodeReport;
+import io.raftctl.health.Duty.Consequence;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -78,8 +79,7 @@ public final class WriteQuorum {
     NodeReport.Details details = node.status().details();
     return !details.storage().diskFull()
         && !details.storage().memoryFull()
-        && !node.measurements().reports(Duty.RUN_PROGRAM)
-        && !node.measurements().reports(Duty.APPLY);
+        && !node.measurements().has(Consequence.ANSWERS_NOTHING);
   }
 
   private List<List<String>> groups() {
@@ -109,8 +109,7 @@ public final class WriteQuorum {
     Measurements.Space space = node.measurements().space();
     return !node.status().details().storage().diskFull()
         && node.status().details().storage().awaitedTerms() == null
-        && !node.measurements().reports(Duty.APPEND)
-        && !node.measurements().reports(Duty.FOLLOW)
+        && !node.measurements().has(Consequence.STORES_NOTHING)
         && 10 * space.heapUsedBytes() <= 9 * space.heapBytes();
   }
 
@@ -140,7 +139,7 @@ public final class WriteQuorum {
         cluster.node(voter).stream()
             .anyMatch(
                 it ->
-                    !it.measurements().reports(Duty.RUN)
+                    !it.measurements().has(Consequence.DELAYS_COMMITS)
                         && !it.status().details().state().equals("stopping"));
     return runs
         && cluster.node(Objects.requireNonNull(leader)).stream()

@@ -20,9 +20,7 @@ public interface Applier {
   /// Called in each turn, before [#apply].
   ///
   /// @param term the term that this node leads; 0 if it does not lead
-  /// @param formats the version of the formats that the cluster may write
-  ///   ([io.raftctl.raft.members.FormatVersion])
-  default void leads(long term, int formats) {}
+  default void leads(long term) {}
 
   /// Takes the entries that were committed in a turn; there may be none.
   void apply(List<Entry> committed);
@@ -35,6 +33,12 @@ public interface Applier {
 
   /// Whether it can apply nothing until another thread wakes the loop.
   default boolean isWaiting() {
+    return false;
+  }
+
+  /// Whether it must get no further entries, because it cannot apply them in the next turn. So no
+  /// turn applies more than the core hands out at once, and waiting entries cannot fill the heap.
+  default boolean isBusy() {
     return false;
   }
 

@@ -58,9 +58,6 @@ public final class AsyncApplier implements Applier {
   private final ProgramCalls calls;
   private final StateDigests digests;
 
-  /// Whether all members know the format of a [ReplyMark].
-  private boolean marksReplies;
-
   // Guarded by this object.
   private long committed;
   private List<Effects.ReadIndex> reads = new ArrayList<>();
@@ -148,16 +145,15 @@ public final class AsyncApplier implements Applier {
   }
 
   @Override
-  public void leads(long term, int formats) {
+  public void leads(long term) {
     ledTerm = term;
-    marksReplies = formats >= FormatVersion.RELEASE_0_2;
   }
 
   @Override
   public void apply(List<Entry> newlyCommitted) {
     collect();
     calls.turn(pending.ticks());
-    replies.turn(ledTerm, marksReplies, pending.ticks(), newlyCommitted);
+    replies.turn(ledTerm, pending.ticks(), newlyCommitted);
     pending.waitFor(replies.unanswered());
     ReplyMark due = replies.due();
     if (due != null) {
@@ -334,8 +330,15 @@ public final class AsyncApplier implements Applier {
   }
 
   private void applyNext() {
-    applier.apply(List.of(batch.getFirst()));
-    batch.removeFirst();
+    Entry next = batch.getFirst();
+    try {
+      applier.apply(List.of(next));
+    } finally {
+      // The reads that waited for the entry run after it, and may fail although it is applied.
+      if (applier.applied().equals(next.id())) {
+        batch.removeFirst();
+      }
+    }
   }
 
   /// Answers all requests for the state. The state also fits requests that came while it was made,

@@ -24,8 +24,7 @@ import java.nio.ByteBuffer;
 ///         format of AccessFormat
 /// ```
 ///
-/// Numbers are big-endian. A change of tokens is written only after all members understand
-/// [io.raftctl.raft.members.FormatVersion#RELEASE_0_2].
+/// Numbers are big-endian.
 public final class CommandEnvelope {
   private static final byte PLAIN_VERSION = 1;
   private static final byte SESSION_VERSION = 2;

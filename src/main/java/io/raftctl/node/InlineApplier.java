@@ -131,6 +131,11 @@ public final class InlineApplier implements Applier {
     return isDiscarded || (!unapplied.isEmpty() && machine.isWaiting());
   }
 
+  @Override
+  public boolean isBusy() {
+    return isDiscarded || !unapplied.isEmpty();
+  }
+
   /// The machine has lost the effects of all entries after `to`, so they are applied again.
   void rewind(EntryId to, byte[] configurationThere) {
     applied = to;

@@ -19,7 +19,8 @@ import java.util.Set;
 /// - An empty directory binds nothing: it may still become that of any node in any cluster.
 /// - A client gets no data before the node [knows its users][#knowsUsers].
 /// - A node that [has caught up][#hasCaughtUp] shows nothing older than it did before its start.
-/// - A node is ready only while the cluster counts it, so that another node may be taken away.
+/// - A node is [ready][Readiness] only while the cluster counts it, so that another node may be
+///   taken away.
 /// - A node that has begun to stop is never ready again.
 ///
 /// @param reached the last state before the node began to stop; the same as `state` until then
@@ -151,10 +152,5 @@ public record Lifecycle(State state, State reached) {
   /// Whether the node has caught up at some time since its start.
   public boolean hasCaughtUp() {
     return reached.compareTo(State.AWAITING_VOTE) >= 0;
-  }
-
-  /// Whether another node may be taken away.
-  public boolean isReady(NodeStatus now) {
-    return state == State.SERVING && now.leader() != null;
   }
 }

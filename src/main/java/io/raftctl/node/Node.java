@@ -1,6 +1,5 @@
 package io.raftctl.node;
 
-import io.raftctl.health.DutyReport;
 import io.raftctl.node.duties.Duties;
 import io.raftctl.node.program.StateDigests;
 import io.raftctl.node.reply.ReplyMark;
@@ -389,22 +388,6 @@ public class Node {
 
   public Duties duties() {
     return duties;
-  }
-
-  /// The duty because of which the node is not ready, although it serves. A program may take long
-  /// for a command on all nodes at once, so that is no reason.
-  public Optional<DutyReport> obstacle() {
-    boolean hasProgram = stateDigests() != null;
-    return duties.reports().stream()
-        .filter(
-            report ->
-                switch (report.duty()) {
-                  case APPEND, FOLLOW -> true;
-                  case APPLY -> !hasProgram;
-                  case RUN_PROGRAM -> report.fails();
-                  default -> false;
-                })
-        .findFirst();
   }
 
   /// Null until the node has begun, and for the built-in store.

@@ -41,8 +41,8 @@ public final class NodeLoop {
   private long writtenTurn;
   private long syncedTurn;
 
-  /// What the core knows about [Applier#isWaiting].
-  private boolean isApplierWaiting;
+  /// The last value of [Applier#isBusy] that was passed to the core.
+  private boolean isApplierBusy;
 
   /// The entries that the last turn has written.
   private List<Entry> appended = List.of();
@@ -128,7 +128,7 @@ public final class NodeLoop {
     effects.accepted().forEach(pending::accepted);
     effects.refused().forEach(this::refused);
     effects.transferred().forEach(pending::transferred);
-    applier.leads(raft.leads() ? raft.term() : 0, raft.members().formats());
+    applier.leads(raft.leads() ? raft.term() : 0);
     applier.apply(effects.committed());
     applier.readable(effects.readable());
     if (!applier.more()) {
@@ -139,7 +139,7 @@ public final class NodeLoop {
       pending.steppedDown();
     }
     workOnSnapshots(inputs, effects);
-    return effects.more() || applier.more() || (isApplierWaiting && !applier.isWaiting());
+    return effects.more() || applier.more() || (isApplierBusy && !applier.isBusy());
   }
 
   /// Lets commands that free space pass a full disk. The others are retried while the node frees
@@ -162,15 +162,15 @@ public final class NodeLoop {
     return kept;
   }
 
-  /// Entries stay in the log while the applier waits, so that they cannot fill the heap.
+  /// Entries stay in the log while the applier is busy.
   private List<Input> withApplierState(List<Input> inputs) {
     Input.StateLost lost = snapshots.received().abandonStateIfDue(applier);
-    if (lost == null && applier.isWaiting() == isApplierWaiting) {
+    if (lost == null && applier.isBusy() == isApplierBusy) {
       return inputs;
     }
-    isApplierWaiting = applier.isWaiting();
+    isApplierBusy = applier.isBusy();
     List<Input> all = new ArrayList<>(inputs);
-    all.add(new Input.ApplierWaits(isApplierWaiting));
+    all.add(new Input.ApplierBusy(isApplierBusy));
     if (lost != null) {
       all.addFirst(lost);
     }

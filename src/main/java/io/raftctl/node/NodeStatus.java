@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///   if there was none, and for a leader
 /// @param members the members by the last configuration in the log
 /// @param committedMembers the members by the last committed configuration
-/// @param membersWithOldFormats the members of an older release, because of which the cluster does
-///   not use the newest formats; only a leader knows them
+/// @param membersWithOldFormats see [Raft#membersWithOldFormats]
 public record NodeStatus(
     NodeId id,
     NodeRole role,
@@ -91,15 +90,6 @@ public record NodeStatus(
         raft.members(),
         raft.committedMembers(),
         raft.membersWithOldFormats());
-  }
-
-  /// The answer of a leader to a request whose format the cluster does not use yet.
-  public Answer lacksFormats() {
-    return membersWithOldFormats.isEmpty()
-        ? new Answer.Unavailable("the nodes have not reported their releases yet")
-        : new Answer.Denied(
-            "nodes %s run an earlier release of raftctl".formatted(membersWithOldFormats),
-            "upgrade them");
   }
 
   public NodeReport report(boolean isBlocked, Set<String> cutLinks, NodeReport.Details details) {

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -32,6 +34,10 @@ public final class NodeThreads implements AutoCloseable {
   private final ExecutorService moving;
   private final ExecutorService loading;
   private final ExecutorService writing;
+  private final ExecutorService reading =
+      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("read-values").factory());
+  private final Thread pauses =
+      Thread.ofPlatform().name("pauses").daemon().unstarted(this::measurePauses);
   private final NodeParts assembled;
 
   /// Prepares a node with the state that `stored` recovers.
@@ -59,12 +65,11 @@ public final class NodeThreads implements AutoCloseable {
     this.saving = background("save-" + config.id());
     this.moving = background("snapshots-" + config.id());
     this.loading = background("load-" + config.id());
-    Executor reading = action -> Thread.ofVirtual().name("read-values").start(action);
     NodeExecutors executors =
         new NodeExecutors(
             new NodeExecutors.Wakeups(threads::arrived, threads::wake, applying::wake),
             new NodeExecutors.ForLog(guarded(syncing), Runnable::run),
-            new NodeExecutors.ForValues(guarded(writing), guarded(reading)),
+            new NodeExecutors.ForValues(guarded(writing), guarded(this::read)),
             new NodeExecutors.ForSnapshots(guarded(saving), guarded(moving), loading));
     NodeSetup setup = NodeSetup.of(config, tick, machine, Runtime.getRuntime().maxMemory());
     this.assembled =
@@ -81,6 +86,14 @@ public final class NodeThreads implements AutoCloseable {
         new LinkedBlockingQueue<>(),
         Thread.ofPlatform().name(name).daemon().factory(),
         new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  private void read(Runnable action) {
+    try {
+      reading.execute(action);
+    } catch (RejectedExecutionException closing) {
+      // As in background().
+    }
   }
 
   /// Runs actions on `executor`. An exception there stops the node.
@@ -107,7 +120,7 @@ public final class NodeThreads implements AutoCloseable {
     assembled.begin();
     assembled.startTicksAt(node.clock().nanos());
     threads.start();
-    Thread.ofPlatform().name("pauses").daemon().start(this::measurePauses);
+    pauses.start();
     if (machine instanceof ExternalMachine) {
       applying.start(assembled::stepApplier);
     }
@@ -137,7 +150,10 @@ public final class NodeThreads implements AutoCloseable {
       moving.close();
       snapshots.loader().cancel();
       loading.close();
+      reading.close();
       writing.close();
+      LockSupport.unpark(pauses);
+      pauses.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

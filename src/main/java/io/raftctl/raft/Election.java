@@ -219,24 +219,12 @@ final class Election {
   }
 
   /// Whether the sender has data that a cluster founded by this node would lack. This node then
-  /// keeps waiting for all voters, so that [Input.FoundingBlocked] arrives in time. A node of an
-  /// earlier release shows its data only by campaigning, so each of its requests restarts the wait.
-  boolean delaysFounding(Input.Received received) {
-    if (!beginsCluster()) {
-      return false;
-    }
-    NodeIdentity sender = received.sender();
-    if (sender != null) {
-      return sender.cluster().isFounded()
-          || (state.config.origin() == 0 && !sender.cluster().isEmpty());
-    }
-    boolean hasData =
-        received.message() instanceof Message.FromCandidate request
-            && request.last().compareTo(state.log.last()) > 0;
-    if (hasData) {
-      beginningRounds = 0;
-    }
-    return hasData;
+  /// keeps waiting for all voters, so that [Input.FoundingBlocked] arrives in time.
+  boolean delaysFounding(@Nullable NodeIdentity sender) {
+    return sender != null
+        && beginsCluster()
+        && (sender.cluster().isFounded()
+            || (state.config.origin() == 0 && !sender.cluster().isEmpty()));
   }
 
   /// Whether a term that this node opens would be the first one of its cluster. Then the log is
@@ -366,7 +354,7 @@ final class Election {
   /// Creates the entry that opens a term. It is empty, unless it records something about the
   /// members. The first entry of a cluster records their incarnations, so that every node that
   /// holds any entry of the cluster knows on which members a quorum may rest. The first entry of
-  /// every term may record newer formats.
+  /// every term may record newer formats, and raises an old log to the floor.
   ///
   /// It does not change the voters, so no commit in this term is needed before it.
   private Entry opening() {
@@ -441,10 +429,10 @@ final class Election {
   /// node may have voted for any candidate, so it records a vote for itself and does not campaign
   /// in that term.
   ///
-  /// A node that has also lost its snapshot does not know all members, and waits for another
-  /// snapshot first.
+  /// A node that has also lost its snapshot does not know all members, and first waits until a peer
+  /// has sent them.
   private void regain(ReportedTerms reportedTerms) {
-    if (!state.log.lacksSnapshot() && awaited(reportedTerms).isEmpty()) {
+    if (state.knowsMembers() && awaited(reportedTerms).isEmpty()) {
       assert state.term >= reportedTerms.termMax() : "each report has raised the term";
       state.vote = state.term == reportedTerms.termMax() ? state.id() : null;
       state.reportedTerms = null;

@@ -85,7 +85,7 @@ final class IdentityCheck {
       return false;
     }
     if (state.members().hasOtherIncarnation(message.from(), received.incarnation())) {
-      noteRejoin(sender, received.formats());
+      noteRejoin(sender);
       if (!mayHaveRejoined(message, sender)) {
         return false;
       }
@@ -103,7 +103,7 @@ final class IdentityCheck {
 
   private boolean isForeign(Message message, @Nullable NodeIdentity sender) {
     if (sender == null) {
-      // A node of an earlier release cannot read a log with an identity, so it cannot lead it.
+      // Nothing shows that the sender belongs to this history, so it must not lead it.
       return seeksFollowers(message)
           && state.configurations.at(state.commitIndex).identity().isFounded();
     }
@@ -142,15 +142,12 @@ final class IdentityCheck {
     }
   }
 
-  /// The release of the new directory counts for the member. Otherwise a member that has lost its
-  /// disk would hold back the formats that its rejoin needs.
-  private void noteRejoin(@Nullable NodeIdentity sender, int formats) {
+  private void noteRejoin(@Nullable NodeIdentity sender) {
     if (state.role instanceof Role.Leader leader
         && sender != null
         && sender.mayRejoin()
         && !sender.isReplacedIn(state.members())) {
       leader.rejoining = sender;
-      state.seenFormats.put(sender.id(), formats);
     }
   }
 

@@ -36,7 +36,7 @@ public sealed interface Input {
   /// @param incarnation the sender's incarnation ([NodeIncarnation])
   /// @param formats the newest version of the shared formats that the sender understands
   ///   ([io.raftctl.raft.members.FormatVersion])
-  /// @param sender null if the sender runs a release before 0.6.0
+  /// @param sender null if the sender has no identity, like the nodes of the paper
   record Received(Message message, long incarnation, int formats, @Nullable NodeIdentity sender)
       implements Input {}
 
@@ -118,8 +118,9 @@ public sealed interface Input {
   ///   entries that were handed out either
   record StateLost(boolean isRemoved) implements Input {}
 
-  /// Whether the state machine waits for the disk. The core hands out no entries meanwhile.
-  record ApplierWaits(boolean isWaiting) implements Input {}
+  /// Whether the state machine has entries left, or waits for a snapshot. The core hands out no
+  /// entries meanwhile.
+  record ApplierBusy(boolean isBusy) implements Input {}
 
   /// An entry was read outside of the core, and its data are lost.
   ///

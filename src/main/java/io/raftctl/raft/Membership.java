@@ -245,7 +245,7 @@ final class Membership {
     }
     // The first entry must record each node whose vote has counted.
     boolean votes = received.message() instanceof Message.VoteReply reply && reply.granted();
-    if (!votes && election.delaysFounding(received)) {
+    if (!votes && election.delaysFounding(received.sender())) {
       return;
     }
     long incarnation = received.incarnation();
@@ -331,25 +331,22 @@ final class Membership {
   /// @return whether a record was appended
   private boolean recordMembers(Role.Leader leader, Configuration now) {
     boolean known = now.hasRecorded(state.seenIncarnations.keySet());
-    if (known && now.formats() == state.config.formats()) {
+    if (known && now.formats() >= state.config.formats()) {
       return false; // The usual case, checked in every turn.
     }
     Configuration recorded = state.withCommonFormats(now.recording(state.seenIncarnations));
     return !recorded.equals(now) && append(leader, recorded) != null;
   }
 
-  /// The members that have sent an older version of the formats than this node understands.
+  /// The members that hold back the newest formats: they have sent an older version, or none.
   SortedSet<NodeId> withOldFormats() {
+    Configuration now = state.members();
+    int newest = state.config.formats();
     TreeSet<NodeId> old = new TreeSet<>();
-    if (state.members().formats() < state.config.formats()) {
-      state.members().members().stream().filter(this::hasOldFormats).forEach(old::add);
+    if (now.formats() < newest) {
+      now.members().stream().filter(it -> state.formatsOf(it, now) < newest).forEach(old::add);
     }
     return old;
-  }
-
-  private boolean hasOldFormats(NodeId member) {
-    Integer formats = state.seenFormats.get(member);
-    return formats != null && formats < state.config.formats();
   }
 
   /// Promotes a joining learner that has caught up, and removes one that makes no progress.

@@ -1,6 +1,7 @@
 package io.raftctl.raft;
 
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.SnapshotMembers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -203,7 +204,7 @@ public sealed interface Message {
       long commitTerm,
       long incarnation)
       implements FromLeader, Urgent {
-    /// A heartbeat for a receiver without a record, or from a release before 0.6.0.
+    /// A heartbeat for a receiver without a record.
     public Heartbeat(NodeId from, NodeId to, long term, long round, long commitIndex) {
       this(from, to, term, round, commitIndex, 0, NodeIncarnation.UNKNOWN);
     }
@@ -249,13 +250,16 @@ public sealed interface Message {
   ///   if the sender has lost that snapshot
   /// @param snapshot the sender's newest snapshot, if only a snapshot can replace a wanted entry;
   ///   else null
+  /// @param lostMembers the members by the snapshot that the receiver has lost, while the sender
+  ///   has no snapshot to offer in its place; else null
   record EntriesReply(
       NodeId from,
       NodeId to,
       List<Entry> entries,
       List<EntryId> lacking,
       long firstIndex,
-      @Nullable Snapshot snapshot)
+      @Nullable Snapshot snapshot,
+      @Nullable SnapshotMembers lostMembers)
       implements WithoutTerm {
     public EntriesReply {
       entries = List.copyOf(entries);

@@ -102,7 +102,7 @@ public final class Raft {
         case Input.SnapshotsHeld held -> snapshots.held(held.snapshots());
         case Input.StateLost lost -> repair.stateLost(lost);
         case Input.CompactLog _ -> snapshots.compactToNewest();
-        case Input.ApplierWaits waits -> state.isApplierWaiting = waits.isWaiting();
+        case Input.ApplierBusy applier -> state.isApplierBusy = applier.isBusy();
         case Input.FoundingBlocked blocked -> state.isFoundingBlocked = blocked.isBlocked();
         case Input.ChunkStored stored -> {
           snapshots.stored(stored);
@@ -319,7 +319,7 @@ public final class Raft {
 
   /// The last entry that may be applied: it is committed, and no entry up to it is damaged.
   private long handOutTo() {
-    return state.isApplierWaiting ? 0 : Math.min(state.commitIndex, state.log.intactUpTo());
+    return state.isApplierBusy ? 0 : Math.min(state.commitIndex, state.log.intactUpTo());
   }
 
   /// The number of ticks, at least one, until this node has something to do if no input arrives.
@@ -422,8 +422,8 @@ public final class Raft {
     return state.members();
   }
 
-  /// The members that run an older release, so that the cluster cannot use the newest formats yet;
-  /// empty if this node does not lead.
+  /// The members that run an older release or are down, so that the cluster cannot use the newest
+  /// formats yet; empty if this node does not lead.
   public SortedSet<NodeId> membersWithOldFormats() {
     return leads() ? membership.withOldFormats() : Collections.emptySortedSet();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param heartbeatTicks the time between heartbeats, well below `electionTicksMin`
 /// @param features extensions of the paper
 /// @param limits limits on entries in progress
-/// @param formats the newest version of the shared formats that this node understands
+/// @param formats the newest version of the shared formats that this node records as a leader
 ///   ([io.raftctl.raft.members.FormatVersion])
 /// @param restored null unless the data directory was made from the data of another cluster
 /// @param mayRejoin whether this directory may replace one that the member has lost

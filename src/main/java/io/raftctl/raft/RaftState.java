@@ -97,8 +97,11 @@ final class RaftState {
   /// The last entry that was handed out to be applied.
   long handedOut;
 
-  /// See [Input.ApplierWaits].
-  boolean isApplierWaiting;
+  /// See [Input.ApplierBusy].
+  boolean isApplierBusy;
+
+  /// Whether the snapshot was lost before the start, and no peer has sent its members since.
+  boolean hasLostMembers;
 
   /// See [Input.FoundingBlocked].
   boolean isFoundingBlocked;
@@ -144,6 +147,7 @@ final class RaftState {
     this.handedOut = commitIndex;
     if (held < log.firstIndex() - 1) {
       log.markSnapshotLost();
+      hasLostMembers = true;
     } else if (log.intactUpTo() < held) {
       cover(snapshots.getLast().last(), base);
     }
@@ -171,6 +175,11 @@ final class RaftState {
     return configurations.latest();
   }
 
+  /// False if [#members] may be outdated, because the later members were in a lost snapshot.
+  boolean knowsMembers() {
+    return !(hasLostMembers && log.lacksSnapshot());
+  }
+
   /// The configuration with the newest formats that all members understand, and with an identity if
   /// these formats have one.
   Configuration withCommonFormats(Configuration now) {
@@ -186,14 +195,20 @@ final class RaftState {
             : new ClusterIdentity(ClusterIdentity.Kind.UPGRADED, 0, next.incarnations()));
   }
 
-  /// Never less than the recorded version. A member that has never run does not hold it back.
+  /// Never less than the recorded version.
   private int commonFormats(Configuration now) {
     int common = config.formats();
     for (NodeId member : now.members()) {
-      int assumed = now.hasTrustedIncarnation(member) ? FormatVersion.FIRST : common;
-      common = Math.min(common, seenFormats.getOrDefault(member, assumed));
+      common = Math.min(common, formatsOf(member, now));
     }
     return Math.max(common, now.formats());
+  }
+
+  /// The newest formats that a member is known to understand. A silent member can return only with
+  /// those of the floor or newer ones. A member that has never run holds nothing back.
+  int formatsOf(NodeId member, Configuration now) {
+    int assumed = now.hasTrustedIncarnation(member) ? FormatVersion.FLOOR : config.formats();
+    return seenFormats.getOrDefault(member, assumed);
   }
 
   /// The nodes whose removal is committed, and that no later entry adds again.
@@ -265,7 +280,6 @@ final class RaftState {
   private void learn(Entry entry) {
     if (entry.kind() == Entry.Kind.CONFIGURATION) {
       Configuration configuration = ConfigurationFormat.decode(entry.data());
-      assert configuration.formats() <= config.formats() : "newer formats at an older node";
       configurations.append(entry.index(), configuration);
       // A removed node may return with another directory.
       seenIncarnations

@@ -1,5 +1,7 @@
 package io.raftctl.raft;
 
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.SnapshotMembers;
 import io.raftctl.raft.progress.Progress;
 import io.raftctl.raft.repair.Damage;
 import io.raftctl.raft.repair.RepairRequests;
@@ -203,11 +205,15 @@ final class Repair {
     List<EntryId> lacking = new ArrayList<>();
     long bytes = 0;
     Snapshot instead = null;
+    SnapshotMembers lostMembers = null;
     for (EntryId id : request.wanted()) {
       boolean front = request.lostFront() && id.equals(request.wanted().getFirst());
       if (front || id.index() < state.log.firstIndex()) {
         if (stateContains(id)) {
           instead = offerSnapshot(request.from(), id.index());
+          if (front && instead == null) {
+            lostMembers = membersAt(id.index());
+          }
         } else {
           lacking.add(id);
         }
@@ -227,7 +233,17 @@ final class Repair {
     long firstIndex = state.log.lacksSnapshot() ? 1 : state.log.firstIndex();
     state.out.sendNow(
         new Message.EntriesReply(
-            state.id(), request.from(), entries, lacking, firstIndex, instead));
+            state.id(), request.from(), entries, lacking, firstIndex, instead, lostMembers));
+  }
+
+  /// Null if this node does not know the members at this index. A node that has joined knows none
+  /// before the first configuration entry.
+  private @Nullable SnapshotMembers membersAt(long index) {
+    if (index < state.log.firstIndex() - 1 || state.log.intactUpTo() < index) {
+      return null;
+    }
+    Configuration members = state.configurations.at(index);
+    return members.voters().isEmpty() ? null : new SnapshotMembers(index, members);
   }
 
   /// Whether this node's state contains the entry, or will contain it once the entry is applied.
@@ -263,6 +279,12 @@ final class Repair {
 
   void onEntriesReply(Message.EntriesReply reply) {
     repairEntries(reply.entries(), reply.from());
+    if (reply.lostMembers() instanceof SnapshotMembers(long index, Configuration members)
+        && !state.knowsMembers()
+        && index == state.log.firstIndex() - 1) {
+      state.configurations.rebase(index, members);
+      state.hasLostMembers = false;
+    }
     Snapshot offered = reply.snapshot();
     long covered = offered == null ? 0 : offered.last().index() + 1;
     requests.answered(reply.from(), reply.lacking(), Math.max(reply.firstIndex(), covered));

@@ -1,51 +1,45 @@
 package io.raftctl.security;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.raftctl.system.file.TextReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.openssl.PEMException;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
-/// Reads certificates and keys from PEM files. Text around the blocks is ignored.
+/// Reads certificates and keys with Bouncy Castle's PEM parser, and explains why a file is
+/// unusable. Other blocks, and text around the blocks, are ignored.
 final class PemFile {
-  private static final Pattern BLOCK =
-      Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+  /// The parser needs these at the start of a line. They are not there in an indented file, or in
+  /// files that were joined without a line end.
+  private static final Pattern BOUNDARY = Pattern.compile("-----(BEGIN|END) [A-Z0-9 ]+-----");
 
   /// Certificates and keys are much smaller.
   private static final int BYTES_MAX = 1 << 20;
 
   private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
-
-  private record Block(String type, String content) {
-    /// New formats mark an encrypted key in the type, old ones in a line before the content.
-    boolean hasPassphrase() {
-      return type.startsWith("ENCRYPTED") || content.contains("4,ENCRYPTED");
-    }
-
-    byte[] bytes(Path file) throws IOException {
-      try {
-        return Base64.getMimeDecoder().decode(content);
-      } catch (IllegalArgumentException e) {
-        throw new IOException(file + " is corrupt: " + e.getMessage(), e);
-      }
-    }
-  }
 
   private PemFile() {}
 
@@ -54,9 +48,9 @@ final class PemFile {
     List<X509Certificate> certificates = new ArrayList<>();
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      for (Block block : blocks(file)) {
-        if (block.type.endsWith("CERTIFICATE")) {
-          ByteArrayInputStream bytes = new ByteArrayInputStream(block.bytes(file));
+      for (PemObject block : blocks(file)) {
+        if (block.getType().endsWith("CERTIFICATE")) {
+          ByteArrayInputStream bytes = new ByteArrayInputStream(block.getContent());
           certificates.add((X509Certificate) factory.generateCertificate(bytes));
         }
       }
@@ -71,47 +65,73 @@ final class PemFile {
 
   /// @throws IOException if the file has no usable private key, with the reason in one line
   static PrivateKey key(Path file) throws IOException {
-    for (Block block : blocks(file)) {
-      if (block.hasPassphrase()) {
-        throw new IOException(
-            "%1$s has a passphrase; remove it with: openssl pkey -in %1$s -out new.key"
-                .formatted(file));
-      }
-      if (block.type.equals("PRIVATE KEY")) {
-        return ofPkcs8(block.bytes(file), file);
-      } else if (block.type.matches("(EC|RSA) PRIVATE KEY")) {
-        return ofPkcs8(OldKeyFormat.toPkcs8(block.type, block.bytes(file), file), file);
-      }
+    PemObject block =
+        blocks(file).stream()
+            .filter(it -> it.getType().matches("((EC|RSA|ENCRYPTED) )?PRIVATE KEY"))
+            .findFirst()
+            .orElseThrow(() -> new IOException(file + " has no private key in PEM format"));
+    // PKCS #8 marks an encrypted key in the type, and older formats mark it with headers.
+    if (block.getType().startsWith("ENCRYPTED") || !block.getHeaders().isEmpty()) {
+      throw new IOException(
+          "%1$s has a passphrase; remove it with: openssl pkey -in %1$s -out new.key"
+              .formatted(file));
     }
-    throw new IOException(file + " has no private key in PEM format");
-  }
-
-  private static PrivateKey ofPkcs8(byte[] key, Path file) throws IOException {
-    for (String algorithm : KEY_ALGORITHMS) {
-      try {
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key));
-      } catch (GeneralSecurityException e) {
-        // The key is of another algorithm.
+    String unknown = file + " has a private key of an unknown kind; use an EC or RSA key";
+    PrivateKeyInfo parsed = parseKey(block, file);
+    try {
+      PrivateKey key =
+          new JcaPEMKeyConverter()
+              .setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC")
+              .getPrivateKey(parsed);
+      if (!KEY_ALGORITHMS.contains(key.getAlgorithm())) {
+        throw new IOException(unknown);
       }
+      return key;
+    } catch (PEMException e) {
+      throw new IOException(unknown, e);
     }
-    throw new IOException(file + " has a private key of an unknown kind; use an EC or RSA key");
   }
 
-  private static List<Block> blocks(Path file) throws IOException {
-    Matcher found = BLOCK.matcher(text(file));
-    return found.results().map(it -> new Block(it.group(1), it.group(2))).toList();
+  /// The parser gets only this block, because it fails at a block of a type that it does not know.
+  private static PrivateKeyInfo parseKey(PemObject block, Path file) throws IOException {
+    try (PEMParser parser =
+        new PEMParser(Reader.nullReader()) {
+          @Override
+          public PemObject readPemObject() {
+            return block;
+          }
+        }) {
+      Object key = parser.readObject();
+      return key instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) key;
+    } catch (PEMException e) {
+      throw new IOException(file + " has a corrupt private key", e);
+    }
   }
 
+  private static List<PemObject> blocks(Path file) throws IOException {
+    String text = BOUNDARY.matcher(text(file)).replaceAll("\n$0\n");
+    List<PemObject> blocks = new ArrayList<>();
+    try (PemReader reader = new PemReader(new StringReader(text))) {
+      for (PemObject it = reader.readPemObject(); it != null; it = reader.readPemObject()) {
+        blocks.add(it);
+      }
+    } catch (IOException | DecoderException e) {
+      throw new IOException(file + " is corrupt: " + e.getMessage(), e);
+    }
+    return blocks;
+  }
+
+  /// Blocks are ASCII, and the text around them may have any bytes.
   private static String text(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a directory, not a file");
     }
     try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      byte[] bytes = TextReader.bytes(in, file.toString()).readNBytes(BYTES_MAX + 1);
       if (bytes.length > BYTES_MAX) {
         throw new IOException(file + " is too large for a certificate or key");
       }
-      return new String(bytes, ISO_8859_1);
+      return new String(bytes, US_ASCII);
     } catch (NoSuchFileException e) {
       throw new IOException("there is no file " + file, e);
     } catch (AccessDeniedException e) {

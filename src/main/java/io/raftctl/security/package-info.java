@@ -6,11 +6,6 @@
 /// client or a node uses for its connections. [io.raftctl.security.CertifiedName] has the node,
 /// client or hosts that a certificate names. [io.raftctl.security.netty.NettyTls] uses an identity
 /// for the connections of Netty and gRPC.
-///
-/// ## Decisions
-///
-/// - With TLS, commands use Bouncy Castle for the curve P-256, because the JDK first computes a
-///   table that takes longer than a whole command without TLS.
 @NullMarked
 package io.raftctl.security;
 

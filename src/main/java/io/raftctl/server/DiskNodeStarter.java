@@ -47,10 +47,6 @@ final class DiskNodeStarter implements NodeServer.NodeStarter {
   @Override
   public void start(Transport transport, NodeListener listener, Consumer<Runnable> taken) {
     try {
-      ExecutorService background =
-          Executors.newSingleThreadExecutor(
-              Thread.ofPlatform().name("prepare-" + settings.id()).daemon().factory());
-      taken.accept(background::shutdown);
       NodeDirectory.Options options =
           new NodeDirectory.Options(
               settings.cluster(),
@@ -60,6 +56,10 @@ final class DiskNodeStarter implements NodeServer.NodeStarter {
       requireNoOtherOwner(options);
       FileDisk files = FileDisk.open(settings.data());
       taken.accept(files::close);
+      ExecutorService background =
+          Executors.newSingleThreadExecutor(
+              Thread.ofPlatform().name("prepare-" + settings.id()).daemon().factory());
+      taken.accept(background::close); // The directory stays locked until the last write.
       Disk disk = faults == null ? files : new FaultyDisk(files, faults.disk());
       NodeDirectory directory = new NodeDirectory(disk, options, listener.log());
       SplittableRandom random = new SplittableRandom();

@@ -13,12 +13,12 @@ import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.Readiness;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.grpc.PeerAdmin;
@@ -88,6 +88,7 @@ public final class NodeServer implements AutoCloseable {
   private final Pages pages;
   private final NodeLog log;
   private final IoThread io;
+  private final VirtualThreads background;
   private final Peering peering;
   private final KnownMembers knownMembers;
   private final Node node;
@@ -130,19 +131,15 @@ public final class NodeServer implements AutoCloseable {
     this.http = settings.network().http();
     this.io = new IoThread("io-" + settings.id());
     this.node = node;
-    this.ready = node.when(now -> node.lifecycle().isReady(now));
+    this.background = new VirtualThreads(node, io);
+    this.ready = node.when(_ -> Readiness.isReady(node));
     this.accessCopy = new AccessCopy(new AccessFile(settings.data()), node, log::warn);
     long process = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    this.peering =
-        new Peering(
-            settings.ofPeers(),
-            node,
-            process,
-            FormatVersion.NEWEST,
-            new VirtualThreads(node, io),
-            log);
+    this.peering = new Peering(settings.ofPeers(), node, process, background, log);
     this.knownMembers = peering.known();
     taken.push(io::close);
+    // This follows the end of the node and of its connections, for which an action may wait.
+    taken.push(background::close);
   }
 
   /// Starts and serves a node.
@@ -228,7 +225,7 @@ public final class NodeServer implements AutoCloseable {
     Budget budget = new Budget(Runtime.getRuntime().maxMemory());
     Connections connections =
         new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
-    new ConnectionLimit(connections, node.duties(), new VirtualThreads(node, io)).start();
+    new ConnectionLimit(connections, node.duties(), background).start();
     node.duties().add(() -> traffic.corruptMessages().report(System.nanoTime()));
     node.duties()
         .add(
@@ -265,7 +262,7 @@ public final class NodeServer implements AutoCloseable {
       taken.push(() -> releasePackets(packets));
     }
     if (program != null) {
-      taken.push(new ProgramHealthCheck(served, program, admin, log::warn).start());
+      new ProgramHealthCheck(served, program, admin, log::warn).start(background);
     }
     peering.start(admin, listening);
     taken.push(this::saveProgramState);
@@ -295,7 +292,8 @@ public final class NodeServer implements AutoCloseable {
             new TcpRetransmissions()::percent,
             certificates::expiries);
     NodeServices layer =
-        new NodeServices(served, settings.etcd(), scheme, admin, health, peering, io, log);
+        new NodeServices(
+            served, settings.etcd(), scheme, admin, health, peering, io, background, log);
     if (settings.etcd().isOfEtcdCommand()) {
       layer.keepAttributesIn(settings.data(), log::warn);
     }
@@ -440,7 +438,7 @@ public final class NodeServer implements AutoCloseable {
     return http;
   }
 
-  /// Completes when the node is [ready][Lifecycle#isReady] for the first time.
+  /// Completes when the node is [ready][Readiness] for the first time.
   public CompletableFuture<?> ready() {
     return ready;
   }
@@ -508,7 +506,7 @@ public final class NodeServer implements AutoCloseable {
 
   /// Ends the readiness, hands over the leadership, answers the requests in progress, stops the
   /// node, and closes the ports. The ports are closed last, so that the clients of commands that
-  /// are still pending learn that their outcome is unknown.
+  /// are still pending learn that their outcome is unknown. Nothing of the node writes afterwards.
   @Override
   public synchronized void close() {
     node.beginStop();

@@ -77,10 +77,11 @@ public final class NodeServices implements AutoCloseable {
       HealthService health,
       Peering peering,
       IoThread io,
+      Background background,
       NodeLog log) {
     this.reports = new RequestReports(log, revision -> indexOfDeletion(served, revision));
     this.log = log;
-    this.background = new VirtualThreads(served.node(), io);
+    this.background = background;
     this.attributes = new KnownAttributes(served, peers, scheme);
     this.channels = new PeerChannels(io, served.credentials().identity());
     this.requirement = new LeaderRequirement(served.node(), background);
@@ -167,7 +168,6 @@ public final class NodeServices implements AutoCloseable {
 
   @Override
   public void close() {
-
     channels.close();
   }
 

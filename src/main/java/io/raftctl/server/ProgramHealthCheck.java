@@ -5,10 +5,11 @@ import io.raftctl.node.duties.DutyState;
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerAdmin;
-import io.raftctl.service.Blocking;
+import io.raftctl.service.Background;
 import io.raftctl.service.admin.LocalMember;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// program is thus compared with the leader's, and two programs that agree with the leader's agree
 /// with each other. Replies that the leader has dropped ([Replies#SIZE] entries later) are skipped.
 final class ProgramHealthCheck {
-  private static final long PAUSE_MILLIS = 250;
+  private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final LocalMember served;
   private final ExecMachine program;
@@ -29,7 +30,7 @@ final class ProgramHealthCheck {
   private final Consumer<String> log;
   private final DutyState agreement;
 
-  /// The last index whose reply was compared. Owned by the thread of this class.
+  /// The last index whose reply was compared. One check runs at a time.
   private long compared;
 
   /// The same for the states, and the result of that comparison: empty if they were equal.
@@ -46,9 +47,16 @@ final class ProgramHealthCheck {
     this.agreement = served.node().duties().add(Duty.AGREE);
   }
 
-  /// @return the action that ends the checks
-  Runnable start() {
-    return Blocking.repeat("program-health", PAUSE_MILLIS, this::check);
+  /// Checks at intervals, until the node halts.
+  void start(Background background) {
+    background.after(
+        PAUSE,
+        () -> {
+          if (served.node().halted() == null) {
+            check();
+            start(background);
+          }
+        });
   }
 
   private void check() {

@@ -4,14 +4,19 @@ import io.raftctl.node.Node;
 import io.raftctl.service.Background;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 
 /// Runs brief actions on the thread that serves the sockets, and each other action on a virtual
 /// thread of its own.
-final class VirtualThreads implements Background {
+public final class VirtualThreads implements Background, AutoCloseable {
   private final Node node;
   private final IoThread io;
+  private final ExecutorService threads =
+      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("store").factory());
 
-  VirtualThreads(Node node, IoThread io) {
+  public VirtualThreads(Node node, IoThread io) {
     this.node = node;
     this.io = io;
   }
@@ -24,9 +29,17 @@ final class VirtualThreads implements Background {
   @Override
   public void after(Duration delay, Runnable action) {
     if (delay.isZero()) {
-      Thread.ofVirtual().name("store").start(action);
+      start(action);
     } else {
       io.schedule(delay, () -> after(Duration.ZERO, action));
+    }
+  }
+
+  private void start(Runnable action) {
+    try {
+      threads.execute(action);
+    } catch (RejectedExecutionException closed) {
+      // The node has ended, so the action has no purpose.
     }
   }
 
@@ -37,5 +50,12 @@ final class VirtualThreads implements Background {
     } else {
       io.schedule(delay, action);
     }
+  }
+
+  /// Drops further actions, and waits for those that are running. Brief actions end with the
+  /// [IoThread].
+  @Override
+  public void close() {
+    threads.close();
   }
 }

@@ -8,7 +8,6 @@ import io.raftctl.api.Problem;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
@@ -94,10 +93,6 @@ public final class Admission {
     }
     if (request instanceof Request.Alarm) {
       caller.permissions().require(ClientRole.OPERATE);
-      if (node.status().members().formats() < FormatVersion.RELEASE_0_4) {
-        throw new RequestException(
-            EtcdError.NOT_CAPABLE.problem("alarms need release 0.4.0 on all nodes; upgrade them"));
-      }
     } else if (!caller.permissions().allow(ClientRole.WRITE) && !request.isReadOnly()) {
       throw new RequestException(EtcdError.PERMISSION_DENIED);
     }

@@ -20,9 +20,8 @@
 ///
 /// ## Decisions
 ///
-/// - **A node forwards writes in etcd's protocol.** Every release with revisions understands it,
-///   and all APIs share one path to the leader. Cost: the node encodes the request again, and
-///   decodes the reply.
+/// - **A node forwards writes in etcd's protocol.** So all APIs share one path to the leader. Cost:
+///   the node encodes the request again, and decodes the reply.
 /// - **`/v1` and the stream name the leader instead of forwarding a command.** Their clients retry
 ///   commands under the same id, so they know the outcome. Cost: a client needs a connection to the
 ///   leader.

@@ -42,7 +42,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   private static final int NAME_BYTES = 4096;
 
   /// The lock covers the file from here on. Windows lets nobody read locked bytes, and the bytes
-  /// before hold the process id. Earlier releases lock the whole file, which overlaps.
+  /// before hold the process id.
   private static final long LOCK_START = 1024;
 
   private static final long LOCK_BYTES = Long.MAX_VALUE - LOCK_START;

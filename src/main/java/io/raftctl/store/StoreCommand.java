@@ -19,7 +19,7 @@ sealed interface StoreCommand {
   ///
   /// @param ttlSeconds the time to live of a new key; 0 for none
   record Incr(Bytes key, long by, long ttlSeconds) implements StoreCommand {
-    /// Also the reply to a time to live, until all members understand that.
+    /// Also the reply to a time to live, in a log whose formats do not allow one.
     static final String USAGE = "incr takes a key and perhaps a number: incr K [N]";
   }
 

@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param address the address at which others reach it, as far as it knows
 /// @param incarnation [NodeIncarnation#UNKNOWN] while it loads its data
 /// @param formats the newest version of the shared formats that it understands
-/// @param process a random number of its process, in which a copy of the node differs; 0 from
-///   releases before 0.6.0
-/// @param identity null while it loads its data, and from releases before 0.6.0
+/// @param process a random number of its process, in which a copy of the node differs
+/// @param identity null while it loads its data
 public record Greeting(
     String cluster,
     NodeId id,
@@ -28,6 +28,11 @@ public record Greeting(
 
   public boolean isStarting() {
     return incarnation == NodeIncarnation.UNKNOWN;
+  }
+
+  /// Whether the node's release is too old to run beside this one.
+  public boolean isBelowFloor() {
+    return formats < FormatVersion.FLOOR;
   }
 
   /// The input for a message of this node.

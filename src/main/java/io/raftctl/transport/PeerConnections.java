@@ -10,9 +10,18 @@ import org.jspecify.annotations.Nullable;
 public interface PeerConnections {
   /// The answer of the process at a peer's address, which need not be that peer.
   ///
-  /// @param greeting null from releases before 0.6.0
+  /// @param greeting null if it has sent none
   /// @param refusal null if it takes this node's messages
-  record Response(Address address, @Nullable Greeting greeting, @Nullable PeerRefusal refusal) {}
+  record Response(Address address, @Nullable Greeting greeting, @Nullable PeerRefusal refusal) {
+    /// The answer of a node that has read a batch, and has not greeted. Only old releases do that.
+    public static Response withoutGreeting(Address address) {
+      return new Response(address, null, null);
+    }
+
+    public boolean isBelowFloor() {
+      return greeting == null ? refusal == null : greeting.isBelowFloor();
+    }
+  }
 
   /// Learns what happens on the connections.
   @FunctionalInterface

@@ -1,7 +1,5 @@
 package io.raftctl.transport;
 
-import io.raftctl.raft.NodeId;
-
 /// Why a node refuses another one, as far as the refused node acts on it. The names are sent.
 public enum RefusalKind {
   /// The clusters have different names.
@@ -27,30 +25,11 @@ public enum RefusalKind {
   /// The refusing node itself has lost its directory, or was rolled back.
   WRONG_RECEIVER,
 
+  /// One of the two nodes runs a release that is too old for the other.
+  OLD_RELEASE,
+
   /// The receiver cannot decide yet. It drops the messages, and keeps the connection. Never sent.
   UNDECIDED,
   /// Any other reason, or the sender has named no kind.
-  OTHER;
-
-  /// The exact kind. Earlier releases send none or only [#EXCLUDED], but these texts. They also
-  /// recognize refusals by them, so nodes must keep sending the same texts.
-  public RefusalKind orOfEarlierRelease(String reason, NodeId refused) {
-
-    String node = "node " + refused;
-    if ((this == OTHER || this == EXCLUDED)
-        && reason.contains(node + " has lost its data directory")) {
-      return LOST_DISK;
-    }
-    if (this != OTHER) {
-      return this;
-    }
-    if (reason.startsWith("its cluster is ")) {
-      return OTHER_CLUSTER;
-    }
-    if (reason.equals(node + " is not a member; add it with 'raftctl member add'")) {
-      return UNKNOWN_NODE;
-    }
-    boolean isExcluded = reason.contains(node + " was removed, and its id cannot be used again");
-    return isExcluded ? EXCLUDED : OTHER;
-  }
+  OTHER
 }

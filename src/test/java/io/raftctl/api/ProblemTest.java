@@ -13,11 +13,4 @@ class ProblemTest {
     assertThat(sent.toJson().getString("reason")).isEqualTo("invalid-login");
     assertThat(Problem.fromJson(sent.toJson()).etcdError()).isEqualTo(EtcdError.INVALID_LOGIN);
   }
-
-  @Test
-  void messageOfAnEarlierReleaseStillNamesTheReason() {
-    var old = JsonData.of("code", "denied").and("message", "invalid auth token");
-
-    assertThat(Problem.fromJson(old).etcdError()).isEqualTo(EtcdError.INVALID_LOGIN);
-  }
 }

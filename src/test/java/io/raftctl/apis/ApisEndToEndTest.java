@@ -58,22 +58,15 @@ class ApisEndToEndTest {
   }
 
   @Test
-  @Soak
-  void releasedNodesAnswerAsTheTableSays() throws Exception {
-    Path released = ReleasedJar.RELEASE_0_2.jar();
-    check(released, released);
-  }
-
-  @Test
   @LongRun
   void followersOfAReleasedLeaderAnswerAsTheTableSays() throws Exception {
-    check(ReleasedJar.RELEASE_0_2.jar(), CURRENT);
+    check(ReleasedJar.path(), CURRENT);
   }
 
   @Test
   @Soak
   void releasedFollowersAnswerAsTheTableSays() throws Exception {
-    check(CURRENT, ReleasedJar.RELEASE_0_2.jar());
+    check(CURRENT, ReleasedJar.path());
   }
 
   private void check(Path leaderJar, Path followerJar) throws Exception {
@@ -87,7 +80,7 @@ class ApisEndToEndTest {
       cluster.start(leaderJar, followerJar);
       List<String> report = new ArrayList<>();
       for (int i = 0; i < entries.size(); i += step) {
-        report.addAll(differences(cluster, entries.get(i), leaderJar, followerJar));
+        report.addAll(differences(cluster, entries.get(i)));
       }
       if (!report.isEmpty()) {
         if (leaderJar.equals(followerJar)) {
@@ -103,8 +96,7 @@ class ApisEndToEndTest {
   }
 
   /// Runs the cells of an entry, and puts the answers that differ into the table.
-  private List<String> differences(
-      TableCluster cluster, Entry entry, Path leaderJar, Path followerJar) {
+  private List<String> differences(TableCluster cluster, Entry entry) {
     Map<Cell, String> expected = new LinkedHashMap<>();
     Map<Cell, String> actual = new LinkedHashMap<>();
     for (Cell cell : entry.cells()) {
@@ -112,21 +104,13 @@ class ApisEndToEndTest {
       String answer =
           new Exchange(cluster, cell.client, ++cellNumber)
               .run(entry.topic(), entry.request(), node);
-      Path askedJar = cell.isAtLeader ? leaderJar : followerJar;
-      // A follower answers some requests itself, and passes others on to the leader.
-      if (fits(cell, answer, askedJar) || fits(cell, answer, leaderJar)) {
+      String shown = table.abbreviated(answer);
+      if (shown.equals(cell.answer)) {
         continue;
       }
-      boolean isReleased = !askedJar.equals(CURRENT);
-      String shown = table.abbreviated(answer, isReleased);
-      expected.put(cell, isReleased ? cell.releasedAnswer : cell.answer);
+      expected.put(cell, cell.answer);
       actual.put(cell, shown);
-      if (isReleased || cell.releasedAnswer.isEmpty()) {
-        cell.releasedAnswer = shown;
-      }
-      if (!isReleased) {
-        cell.answer = shown;
-      }
+      cell.answer = shown;
       if (answer.contains(Wire.NO_ANSWER)) {
         break; // Each further cell might wait as long.
       }
@@ -139,12 +123,5 @@ class ApisEndToEndTest {
       lines.addAll(Table.rows("+ ", cells, actual::get));
     }
     return lines;
-  }
-
-  private boolean fits(Cell cell, String answer, Path jar) {
-    boolean isReleased = !jar.equals(CURRENT);
-    return table
-        .abbreviated(answer, isReleased)
-        .equals(isReleased ? cell.releasedAnswer : cell.answer);
   }
 }

@@ -39,7 +39,6 @@ final class Exchange {
   private static final Pattern REVISION = Pattern.compile("rev|(.*_)?revision|.*Revision");
   private static final String REVISION_IN_TEXT =
       "(?<=revision |revisions before |key is \\\\\")\\d+";
-  private static final String ONLY_IF_MIXED = "membersWithOldFormats|members_with_old_formats";
   private static final Set<String> BYTES = Set.of("key", "keys", "value", "name");
 
   /// The header of these answers has the revision of the request. Others have that of the node,
@@ -209,7 +208,7 @@ final class Exchange {
     for (Map.Entry<String, String> variable : variables.entrySet()) {
       text = text.replace(variable.getValue(), variable.getKey());
     }
-    return text.replaceAll("docs/([a-z]+/)?", "") // Release 0.2.0 has its pages in other folders.
+    return text.replaceAll("docs/([a-z]+/)?", "")
         .replaceAll("\\b[0-9a-f]{16}-1\\b", "#-1")
         .replace("\n", "\\n");
   }
@@ -232,7 +231,6 @@ final class Exchange {
       case JsonObject header when field.equals("header") -> header(request, header);
       case JsonObject object ->
           object.keySet().stream()
-              .filter(name -> !name.matches(ONLY_IF_MIXED))
               .filter(name -> !request.arguments("omit").contains(name))
               .sorted()
               .map(name -> name + ":" + value(request, name, object.get(name)))

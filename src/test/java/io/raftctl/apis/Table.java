@@ -14,11 +14,9 @@ import java.util.stream.Collectors;
 /// The file `apis.txt`, whose first lines describe its form. A run changes the answers in its
 /// cells, and [#text] is then the file with these answers.
 final class Table {
-  private static final String RELEASED = "0.2.0 ";
-  private static final Pattern NAME = Pattern.compile("(0\\.2\\.0 )?(\\[.+?]) = (.*)");
+  private static final Pattern NAME = Pattern.compile("(\\[.+?]) = (.*)");
   private static final Pattern STEP = Pattern.compile("(given|then|finally) .*");
-  private static final Pattern ROW =
-      Pattern.compile("  (0\\.2\\.0 )?(both|leader|follower) +([a-z ]+): ?(.*)");
+  private static final Pattern ROW = Pattern.compile("  (both|leader|follower) +([a-z ]+): ?(.*)");
 
   /// Requests that mean the same, and the steps that run before and after each of their cells.
   record Topic(String title, List<String> stepLines) {
@@ -38,13 +36,11 @@ final class Table {
     final Identity client;
     final boolean isAtLeader;
     String answer;
-    String releasedAnswer;
 
     Cell(Identity client, boolean isAtLeader, String answer) {
       this.client = client;
       this.isAtLeader = isAtLeader;
       this.answer = answer;
-      this.releasedAnswer = answer;
     }
   }
 
@@ -55,7 +51,6 @@ final class Table {
   private final Map<Integer, Entry> entries = new LinkedHashMap<>();
 
   private final Map<String, String> names = new LinkedHashMap<>();
-  private final Map<String, String> releasedNames = new LinkedHashMap<>();
 
   Table(List<String> file) {
     Topic topic = new Topic("", new ArrayList<>());
@@ -68,10 +63,7 @@ final class Table {
       if (line.startsWith("== ")) {
         topic = new Topic(line.substring(3), new ArrayList<>());
       } else if (name.matches()) {
-        releasedNames.put(name.group(2), name.group(3));
-        if (name.group(1) == null) {
-          names.put(name.group(2), name.group(3));
-        }
+        names.put(name.group(1), name.group(2));
       } else if (STEP.matcher(line).matches()) {
         topic.stepLines().add(line);
       } else if (!line.isEmpty() && !line.startsWith("#")) {
@@ -87,25 +79,15 @@ final class Table {
       throw new IllegalArgumentException("this is not a row: " + line);
     }
     List<Identity> clients =
-        row.group(3).equals("everyone")
+        row.group(2).equals("everyone")
             ? List.of(Identity.values())
-            : Arrays.stream(row.group(3).toUpperCase(Locale.ROOT).split(" "))
+            : Arrays.stream(row.group(2).toUpperCase(Locale.ROOT).split(" "))
                 .map(Identity::valueOf)
                 .toList();
     for (Identity client : clients) {
       for (boolean isAtLeader : List.of(true, false)) {
-        if (row.group(2).equals(isAtLeader ? "follower" : "leader")) {
-          continue;
-        }
-        if (row.group(1) == null) {
-          cells.add(new Cell(client, isAtLeader, row.group(4)));
-        } else {
-          cells.stream()
-                  .filter(cell -> cell.client == client && cell.isAtLeader == isAtLeader)
-                  .findFirst()
-                  .orElseThrow(() -> new IllegalArgumentException("no row of today for: " + line))
-                  .releasedAnswer =
-              row.group(4);
+        if (!row.group(1).equals(isAtLeader ? "follower" : "leader")) {
+          cells.add(new Cell(client, isAtLeader, row.group(3)));
         }
       }
     }
@@ -116,9 +98,9 @@ final class Table {
   }
 
   /// An answer in which the names of the table stand for their texts.
-  String abbreviated(String answer, boolean isReleased) {
+  String abbreviated(String answer) {
     String text = answer;
-    for (Map.Entry<String, String> name : (isReleased ? releasedNames : names).entrySet()) {
+    for (Map.Entry<String, String> name : names.entrySet()) {
       text = text.replace(name.getValue(), name.getKey());
     }
     return text;
@@ -129,11 +111,7 @@ final class Table {
     for (int i = 0; i < lines.size(); i++) {
       file.add(lines.get(i));
       if (entries.containsKey(i)) {
-        List<Cell> cells = entries.get(i).cells();
-        List<Cell> changed =
-            cells.stream().filter(cell -> !cell.answer.equals(cell.releasedAnswer)).toList();
-        file.addAll(rows("", cells, cell -> cell.answer));
-        file.addAll(rows(RELEASED, changed, cell -> cell.releasedAnswer));
+        file.addAll(rows("", entries.get(i).cells(), cell -> cell.answer));
       }
     }
     return String.join("\n", file) + "\n";

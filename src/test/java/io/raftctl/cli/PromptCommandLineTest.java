@@ -2,7 +2,6 @@ package io.raftctl.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftctl.api.ClusterException;
@@ -112,7 +111,6 @@ class PromptCommandLineTest {
     assertThat(said()).endsWith("; " + hint + "\n").hasLineCount(1);
   }
 
-  /// Scripts for release 0.1.0 store dashes like this.
   @ParameterizedTest
   @ValueSource(strings = {"put k -", "put k - --timeout 5s", "cas k - new", "cas k - -"})
   void dashIsAnOrdinaryValue(String line) throws IOException {
@@ -263,11 +261,5 @@ class PromptCommandLineTest {
       assertThat(run(name + " --help", unreachable)).isZero();
       assertThat(out.toString(UTF_8)).contains("\nUsage: " + name + " ");
     }
-  }
-
-  @Test
-  void scriptMayUseTheEarlierNameOfAnOption() {
-    assertThatNoException()
-        .isThrownBy(() -> prompt.check(List.of("check", "h.jsonl", "--html", "x.html")));
   }
 }

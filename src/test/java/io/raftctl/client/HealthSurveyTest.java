@@ -22,7 +22,8 @@ class HealthSurveyTest {
     String health =
         """
         {"findings":[],"members":{"2":"%s"},
-         "nodes":[{"id":"2","role":"leader","leader":"2","state":"%s"}]}
+         "nodes":[{"id":"2","role":"leader","leader":"2","state":"%s",
+                   "measurements":{"duties":[]}}]}
         """
             .formatted(closed, state);
     try (ScriptedNode one = ScriptedNode.start(_ -> new Reply.Json(200, health))) {

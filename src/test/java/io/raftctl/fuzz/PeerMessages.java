@@ -1,5 +1,7 @@
 package io.raftctl.fuzz;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.ByteString;
 import io.raftctl.proto.v1.AppendAccepted;
 import io.raftctl.proto.v1.AppendEntries;
@@ -25,9 +27,11 @@ import io.raftctl.proto.v1.SnapshotStored;
 import io.raftctl.proto.v1.TermReply;
 import io.raftctl.proto.v1.TimeoutNow;
 import io.raftctl.proto.v1.VoteReply;
+import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.raft.members.FormatVersion;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -54,6 +58,7 @@ final class PeerMessages {
             .setTo(to)
             .setAddress("127.0.0.1:1")
             .setIncarnation(random.nextInt(3))
+            .setFormats(FormatVersion.NEWEST)
             .setAsk(random.nextInt(2));
     for (int i = random.nextInt(4); i >= 0; i--) {
       batch.addMessages(message());
@@ -139,11 +144,13 @@ final class PeerMessages {
   private LogEntry.Builder entry(long term, long index) {
     int kind = random.nextInt(3);
     LogEntry.Builder entry = LogEntry.newBuilder().setTerm(term).setIndex(index).setKindValue(kind);
-    return switch (entry.getKind()) {
-      case ENTRY_KIND_NO_OP -> entry;
-      case ENTRY_KIND_CONFIGURATION -> entry.setData(ByteString.copyFrom(MEMBERS));
-      case ENTRY_KIND_COMMAND, UNRECOGNIZED -> entry.setData(ByteString.copyFromUtf8("command"));
-    };
+    byte[] data =
+        switch (entry.getKind()) {
+          case ENTRY_KIND_NO_OP -> new byte[0];
+          case ENTRY_KIND_CONFIGURATION -> MEMBERS;
+          case ENTRY_KIND_COMMAND, UNRECOGNIZED -> "command".getBytes(UTF_8);
+        };
+    return entry.setData(ByteString.copyFrom(data)).setChecksum(Entry.checksum(data));
   }
 
   private EntriesReply.Builder entriesReply() {

@@ -43,12 +43,12 @@ class ClusterHealthTest {
           JsonData.of("id", id)
               .and("role", id.equals("1") ? "leader" : "follower")
               .and("leader", "1")
-              .and("version", "0.6.0")
+              .and("version", "0.8.0")
               .and("heapBytes", 3000)
               .and("voters", new JsonArray(IDS))
               .and("peers", new JsonArray(peers));
       changed(json, id, changes);
-      if (json.has("duty")) { // Otherwise the report has the form of release 0.6.0.
+      if (json.has("duty")) {
         json.put("millis", 7_000);
         json.put("duties", new JsonArray(List.of(new JsonObject(json))));
       }
@@ -91,7 +91,7 @@ class ClusterHealthTest {
           3.heapUsedBytes=1700 | 1 | heap-nearly-full | node 3
           1.memoryFull=true 1.quotaPercent=97 | -1 | quota-full | 97%
           1.quotaPercent=80 2.quotaPercent=80 | 1 | quota-nearly-full | 80%
-          1.programFails=true | -1 | program-fails | --exec
+          1.duty=run-program | -1 | program-fails | --exec
           3.blocked=true 1>3.failure=timeout | 0 | blocked | raftctl unblock 3
           1>3.failure=dns 2>3.failure=dns | 0 | unreachable | getent hosts db3
           1>3.failure=tls 2>3.failure=tls 3>1.failure=tls | 0 | unreachable | cannot reach node 3
@@ -112,15 +112,15 @@ class ClusterHealthTest {
           2.duty=write-log-lines | 1 | blocked-output | to its standard error for 7 s
           2.duty=agree 2.error="entry7" | 1 | program-diverges | entry7
           3.slowSyncMillis=300 | 1 | slow-disk | 300 ms
-          3.blockedMillis=9000 | 0 | slow-disk | for 9 s
+          3.duty=append | 0 | slow-disk | for 7 s
           1>3.stalledMillis=5000 | 0 | stalled-follower | 1472 db'
-          1.applyStalledMillis=5000 | -1 | stalled-apply | for 5 s
+          1.duty=apply | -1 | stalled-apply | for 7 s
           1>3.lag=200000 | 1 | lagging-follower | 200000 entries
           1.roundTripMicros={"2":900000} | 1 | slow-link | 900 ms
           3>1.clockAheadMillis=-6000 3>2.clockAheadMillis=-6000 | 1 | clock-skew | 6 s behind
           1.recentLeaderChanges=4 2.recentLeaderChanges=5 | 1 | frequent-elections | elected 4 times
           2.certificates=[{"expiryMillis":9000}] | 1 | certificate-expiry | expires on
-          2.version="" 1>2.clockAheadMillis=6000 | 1 | mixed-versions | node 2 runs an earlier
+          2.version="0.7.0" | 1 | mixed-versions | node 2 runs 0.7.0
           """)
   void problemHasOneFinding(String changes, int tolerance, String code, String text)
       throws JsonParserException {
@@ -150,15 +150,11 @@ class ClusterHealthTest {
   }
 
   @Test
-  void dutiesAreAlsoInTheFieldsOfRelease06() throws JsonParserException {
-    JsonObject json = health("1.duty=apply").nodes().getFirst().measurements().json();
+  void reportWithoutDutiesIsNotTakenForAHealthyOne() throws JsonParserException {
+    JsonObject json = health("1.duty=apply").json();
+    json.getArray("nodes").getObject(0).getObject("measurements").remove("duties");
 
-    assertThat(json.getObject("progress"))
-        .containsEntry("applyStalledMillis", 7_000L)
-        .containsEntry("commitStalledMillis", 0L)
-        .containsEntry("blockedMillis", 0L);
-    assertThat(health("1.duty=run-program").nodes().getFirst().measurements().json())
-        .containsEntry("programFails", true);
+    assertThat(ClusterHealth.of(json)).isNull();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftctl.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.node.duties.Duties;
@@ -13,12 +14,12 @@ import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.node.time.NodeClock;
+import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
@@ -48,6 +49,7 @@ class AsyncApplierTest {
     private int statesMade;
     private boolean lose;
     private Runnable start = () -> {};
+    private Runnable beforeQuery = () -> {};
 
     @Override
     public boolean savable() {
@@ -89,6 +91,7 @@ class AsyncApplierTest {
 
     @Override
     public Reply query(byte[] command) {
+      beforeQuery.run();
       return store.query(command);
     }
 
@@ -195,6 +198,35 @@ class AsyncApplierTest {
     }
   }
 
+  /// The simulator leaves a step with an exception if the program hangs, and repeats the step.
+  @Test
+  void entryIsAppliedOnceIfTheReadAfterItEndsTheStep() {
+    FileDisk disk = FileDisk.open(folder.resolve("data"));
+    try (disk;
+        LogStore log = openLog(disk)) {
+      List<Entry> entries = List.of(incr(1), incr(2));
+      log.write(new HardState(1, null), entries);
+      AsyncApplier applier = applier(log, 0);
+      var read =
+          new NodeRequest.Read("get n".getBytes(UTF_8), Input.Consistency.LINEARIZABLE, () -> {});
+      long ticket = pending.open(read, 100, answers::add).ticket();
+      applier.apply(entries);
+      applier.readable(List.of(new Effects.ReadIndex(ticket, 1)));
+      machine.beforeQuery =
+          () -> {
+            throw new IllegalStateException("hangs");
+          };
+      assertThatThrownBy(() -> work(applier)).hasMessage("hangs");
+
+      machine.beforeQuery = () -> {};
+      work(applier);
+      applier.apply(List.of());
+
+      assertThat(machine.ran).containsExactly(1L, 2L);
+      assertThat(answers).containsExactly(new Answer.Done(new EntryId(1, 1), Reply.ok("1")));
+    }
+  }
+
   /// The node restores a snapshot from before the command, while the reply to the command is held
   /// back.
   @Test
@@ -214,7 +246,7 @@ class AsyncApplierTest {
       applier.state(states::add);
       work(applier);
 
-      applier.leads(2, FormatVersion.NEWEST);
+      applier.leads(2);
       applier.apply(entries.subList(1, 2));
       work(applier);
       applier.restore(states.getFirst());
@@ -348,7 +380,7 @@ class AsyncApplierTest {
           List.of(entry(1, new ReplyMark(ReplyMark.Kind.SETTLED, 1, 0)), incr(2), incr(3));
       log.write(new HardState(1, null), entries);
       AsyncApplier applier = applier(log, 200);
-      applier.leads(1, FormatVersion.NEWEST);
+      applier.leads(1);
       machine.start =
           () -> {
             for (int tick = 0; tick < 1000; tick++) {

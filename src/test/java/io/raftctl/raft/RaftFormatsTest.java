@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The version of the shared formats rises once all members understand it.
+/// The version of the shared formats rises to the floor with a term, and beyond it once all members
+/// understand it.
 class RaftFormatsTest {
   private final CoreCluster cluster = CoreCluster.withIncarnations(3, 4);
 
@@ -22,22 +24,34 @@ class RaftFormatsTest {
     return cluster.raft(node).committedMembers().formats();
   }
 
+  /// The version after the newest one stands for a later release.
   @Test
-  void versionRisesWithTheLastUpgrade() {
-    cluster.upgrade(1);
-    cluster.upgrade(2);
+  void silentMemberHoldsBackFormatsAboveTheFloor() {
+    IntStream.rangeClosed(1, 3).forEach(cluster::upgrade);
     cluster.campaign(1);
     settle(1);
-    assertThat(formats(1)).isEqualTo(FormatVersion.FIRST);
-    assertThat(cluster.raft(1).membersWithOldFormats()).containsExactly(id(3));
+    cluster.cut("1 2 | 3");
+    cluster.upgrade(1, FormatVersion.NEWEST + 1);
+    cluster.upgrade(2, FormatVersion.NEWEST + 1);
+    cluster.tick(2, Shorthand.ELECTION_TICKS);
 
-    cluster.upgrade(3);
+    cluster.campaign(1);
     settle(1);
+
+    assertThat(formats(1)).isEqualTo(FormatVersion.FLOOR);
+    assertThat(cluster.raft(1).membersWithOldFormats()).containsExactly(id(3));
+  }
+
+  @Test
+  void memberThatHasNeverRunHoldsNothingBack() {
+    cluster.upgrade(1, FormatVersion.NEWEST + 1);
+    cluster.upgrade(2);
+    cluster.cut("1 2 | 3");
+
+    cluster.campaign(1);
     settle(1);
-    for (int node = 1; node <= 3; node++) {
-      assertThat(formats(node)).isEqualTo(FormatVersion.NEWEST);
-    }
-    assertThat(cluster.raft(1).membersWithOldFormats()).isEmpty();
+
+    assertThat(cluster.raft(1).membersWithOldFormats()).containsExactly(id(2));
   }
 
   @Test
@@ -64,7 +78,7 @@ class RaftFormatsTest {
   }
 
   @Test
-  void versionDoesNotRiseBeforeAllRecordedMembersAreReached() {
+  void entryThatOpensATermRaisesAnOldLogToTheFloorWhileAMemberIsDown() {
     cluster.campaign(1);
     settle(1);
     for (int node = 1; node <= 2; node++) {
@@ -72,9 +86,15 @@ class RaftFormatsTest {
     }
     cluster.cut("1 2 | 3");
     cluster.tick(2, Shorthand.ELECTION_TICKS);
+    long opening = cluster.raft(1).last().index() + 1;
+    assertThat(cluster.raft(1).members().formats()).isEqualTo(FormatVersion.FIRST);
+
     cluster.campaign(1);
     settle(1);
-    assertThat(formats(1)).isEqualTo(FormatVersion.FIRST);
+
+    assertThat(cluster.raft(1).last().index()).isEqualTo(opening);
+    assertThat(formats(2)).isEqualTo(FormatVersion.FLOOR);
+    assertThat(cluster.raft(2).members().identity().founders()).hasSize(3);
   }
 
   @Test

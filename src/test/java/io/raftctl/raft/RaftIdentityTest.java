@@ -57,7 +57,7 @@ class RaftIdentityTest {
     }
 
     @Test
-    void leaderOfAnEarlierReleaseCannotLeadALogWithAnIdentity() {
+    void leaderWithoutAnIdentityCannotLeadALogWithOne() {
       cluster.node(3).receive(new Message.Heartbeat(id(2), id(3), 9, 1, 0), 200);
 
       assertThat(cluster.raft(3).term()).isEqualTo(1);
@@ -85,7 +85,8 @@ class RaftIdentityTest {
       CoreNode three = cluster.node(3);
       Snapshot offered = new Snapshot(new EntryId(1, 4), 100, 1);
       Message offer =
-          new Message.EntriesReply(id(2), id(3), List.of(), List.of(new EntryId(1, 3)), 5, offered);
+          new Message.EntriesReply(
+              id(2), id(3), List.of(), List.of(new EntryId(1, 3)), 5, offered, null);
       for (CoreNode sender : List.of(founded(upgraded(2)).node(2), cluster.node(2))) {
         three.tick(3 * ELECTION_TICKS);
         three.receive(offer, sender);

@@ -18,6 +18,8 @@ import io.raftctl.raft.RaftConfig.Limits;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.SnapshotMembers;
 import io.raftctl.raft.repair.Damage.Prospect;
 import io.raftctl.raft.role.NodeRole;
 import java.nio.ByteBuffer;
@@ -146,8 +148,15 @@ final class RaftLostSnapshotTest {
           .filteredOn(Message.EntriesReply.class::isInstance)
           .containsExactly(
               new Message.EntriesReply(
-                  id(1), id(2), log("1 1:a 1:b 1:c").subList(3, 4), wanted.subList(0, 2), 1, null),
-              new Message.EntriesReply(id(1), id(3), List.of(), wanted.subList(2, 3), 1, null));
+                  id(1),
+                  id(2),
+                  log("1 1:a 1:b 1:c").subList(3, 4),
+                  wanted.subList(0, 2),
+                  1,
+                  null,
+                  null),
+              new Message.EntriesReply(
+                  id(1), id(3), List.of(), wanted.subList(2, 3), 1, null, null));
     }
 
     @Test
@@ -187,7 +196,7 @@ final class RaftLostSnapshotTest {
       CoreNode node = lost();
       SnapshotChunk part = whole("1 1:a 1:b 1:c 3 3:d");
       node.receive(
-          new Message.EntriesReply(id(2), id(1), List.of(), List.of(), 7, part.snapshot()));
+          new Message.EntriesReply(id(2), id(1), List.of(), List.of(), 7, part.snapshot(), null));
       node.receive(new Message.ChunkReply(id(2), id(1), part));
       assertThat(node.raft().last()).isEqualTo(at(6, 3));
       assertThat(node.disk.syncedHardState()).isEqualTo(new HardState(3, null));
@@ -196,9 +205,8 @@ final class RaftLostSnapshotTest {
       assertThat(node.takeSent()).noneMatch(Message.AppendAccepted.class::isInstance);
     }
 
-    /// Only the snapshot contains all members.
-    @Test
-    void doesNotCountWithoutItsVoteAndTheMembers() {
+    /// The node has also lost its term and vote. Nodes 2 and 3 have reported their terms.
+    private CoreNode withoutItsVote() {
       CoreNode node = CoreNode.of(1, 3, "");
       node.receive(snapshot(1, "1 1:a 1:b"));
       node.crash();
@@ -218,10 +226,56 @@ final class RaftLostSnapshotTest {
             new Message.TermReply(
                 id(peer), id(1), 1, number, List.of(id(1), id(2), id(3)), Map.of()));
       }
+      return node;
+    }
+
+    private static Message members(long index, NodeId... voters) {
+      var members = new SnapshotMembers(index, Configuration.of(List.of(voters)));
+      return new Message.EntriesReply(id(2), id(1), List.of(), List.of(), 1, null, members);
+    }
+
+    /// Only the snapshot contains all members.
+    @Test
+    void doesNotCountWithoutItsVoteAndTheMembers() {
+      CoreNode node = withoutItsVote();
       assertThat(node.raft().awaitedTerms()).isNotNull();
       node.receive(snapshot(1, "1 1:a 1:b"));
       node.tick(5);
       assertThat(node.raft().awaitedTerms()).isNull();
+    }
+
+    /// The peers may be unable to take a snapshot until this node has helped to elect a leader.
+    @Test
+    void votesAgainOnceAPeerHasSentTheMembers() {
+      CoreNode node = withoutItsVote();
+      node.receive(members(3, id(1), id(2), id(3)));
+      node.tick(5);
+      node.receive(requestVote(2, 1, 2, at(3, 1)));
+      assertThat(node.raft().damage().front()).isTrue();
+      assertThat(node.takeSent()).contains(vote(1, 2, 2, true));
+    }
+
+    @Test
+    void waitsForTheTermOfAMemberThatOnlyItsSnapshotNamed() {
+      CoreNode node = withoutItsVote();
+      node.receive(members(3, id(1), id(2), id(4)));
+      node.tick(5);
+      assertThat(node.raft().awaitedTerms()).containsExactly(id(4));
+    }
+
+    @Test
+    void ignoresTheMembersOfAnOlderSnapshot() {
+      CoreNode node = withoutItsVote();
+      node.receive(members(2, id(1), id(2), id(3)));
+      node.tick(5);
+      assertThat(node.raft().awaitedTerms()).isNotNull();
+    }
+
+    @Test
+    void getsTheMembersFromAPeerThatHasNoSnapshot() {
+      CoreNode peer = CoreNode.of(2, 3, "1 1:a 1:b");
+      peer.receive(new Message.RequestEntries(id(1), id(2), List.of(at(3, 1)), true));
+      assertThat(peer.takeSent()).contains(members(3, id(1), id(2), id(3)));
     }
   }
 

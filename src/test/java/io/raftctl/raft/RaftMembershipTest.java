@@ -483,10 +483,10 @@ class RaftMembershipTest {
     }
 
     @Test
-    void removedIdIsNotUsedAgain() {
+    void removedNodeCannotReturnAsAVoter() {
       cluster.change(1, "1,2", "");
       cluster.deliverAll();
-      assertThat(refusal(cluster.change(1, "1,2", "3"))).isEqualTo(Effects.Reason.INVALID_CHANGE);
+      assertThat(refusal(cluster.change(1, "1,2,3", ""))).isEqualTo(Effects.Reason.INVALID_CHANGE);
     }
   }
 }

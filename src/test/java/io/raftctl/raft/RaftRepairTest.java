@@ -87,7 +87,7 @@ class RaftRepairTest {
   }
 
   private static Message.EntriesReply reply(int from, int to, List<Entry> entries) {
-    return new Message.EntriesReply(id(from), id(to), entries, List.of(), 1, null);
+    return new Message.EntriesReply(id(from), id(to), entries, List.of(), 1, null, null);
   }
 
   private static List<Message.RequestEntries> questions(List<Message> messages) {
@@ -139,6 +139,7 @@ class RaftRepairTest {
                   List.of(command(at(2, 1), "a"), command(at(4, 1), "c")),
                   List.of(at(3, 1), at(4, 2), at(5, 1)),
                   1,
+                  null,
                   null));
       assertThat(node.raft().term()).as("a request does not change the term").isEqualTo(1);
     }

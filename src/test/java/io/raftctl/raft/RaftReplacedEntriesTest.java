@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 /// A turn repairs an entry, and then replaces it. Nothing of the old entry may reach the disk.
 class RaftReplacedEntriesTest {
   private static final Input REPAIR =
-      received(new Message.EntriesReply(id(3), id(1), entriesFrom(3, "1:b"), List.of(), 1, null));
+      received(
+          new Message.EntriesReply(id(3), id(1), entriesFrom(3, "1:b"), List.of(), 1, null, null));
 
   private final Raft raft;
 

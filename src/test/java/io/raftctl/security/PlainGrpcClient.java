@@ -20,6 +20,7 @@ import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.proto.v1.StatusRequest;
+import io.raftctl.raft.members.FormatVersion;
 import java.io.File;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -125,11 +126,12 @@ final class PlainGrpcClient {
                 .setTo(node)
                 .setAsk(1)
                 .setIncarnation(1)
+                .setFormats(FormatVersion.NEWEST)
                 .build());
     return answer.await().toString();
   }
 
-  /// Keeps the first answer or the error of a stream.
+  /// Keeps the first answer or the error of a stream. A node's greeting is no answer.
   private static final class First<T> implements StreamObserver<T> {
     private final CompletableFuture<T> first = new CompletableFuture<>();
 
@@ -143,7 +145,9 @@ final class PlainGrpcClient {
 
     @Override
     public void onNext(T answer) {
-      first.complete(answer);
+      if (!(answer instanceof Arrived arrived && arrived.hasReceiver())) {
+        first.complete(answer);
+      }
     }
 
     @Override

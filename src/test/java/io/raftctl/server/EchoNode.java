@@ -34,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.SortedSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -73,8 +72,6 @@ public final class EchoNode extends Node implements AutoCloseable {
   public volatile Lifecycle.State state = Lifecycle.State.SERVING;
 
   public volatile boolean memoryFull;
-
-  public volatile SortedSet<NodeId> membersWithOldFormats = Collections.emptySortedSet();
 
   /// Called by the thread that submits a command.
   public volatile Runnable beforeSubmit = () -> {};
@@ -255,7 +252,7 @@ public final class EchoNode extends Node implements AutoCloseable {
         new NodeStatus.Obstacles(Damage.NONE, diskFull, memoryFull, null),
         members,
         committed == null ? members : committed,
-        membersWithOldFormats);
+        Collections.emptySortedSet());
   }
 
   @Override

@@ -21,14 +21,18 @@ import io.raftctl.server.etcd.ClientApiOptions;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
 import io.raftctl.service.admin.MemberAttributes;
+import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +152,44 @@ class ListenerTest {
       channel.shutdownNow();
       return refusal.getStatus().getCode();
     }
+  }
+
+  /// The node writes `member-urls` in the background. Here that fails, and the warning is held up.
+  @Test
+  void closeWaitsForAWriteInTheBackground() throws Exception {
+    Path data = folder.resolve("data");
+    NodeSettings settings =
+        TestSettings.withEtcd(TestServer.alone(data), settings(List.of(), List.of()));
+    TestNodes.start(settings, _ -> {}).close();
+    Files.deleteIfExists(data.resolve("member-urls"));
+    Files.createDirectories(data.resolve("member-urls/in-the-way"));
+    CompletableFuture<Void> writing = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    NodeServer server =
+        TestNodes.start(
+            settings,
+            line -> {
+              if (line.contains("member-urls")) {
+                writing.complete(null);
+                released.join();
+              }
+            });
+    writing.join();
+
+    Thread closing = Thread.ofPlatform().start(server::close);
+    try {
+      Await.until("the close has ended or waits", () -> !closing.isAlive() || waits(closing));
+      assertThat(closing.isAlive()).isTrue();
+    } finally {
+      released.complete(null);
+      closing.join();
+    }
+  }
+
+  private static boolean waits(Thread closing) {
+    return closing.getState() != Thread.State.RUNNABLE
+        && Stream.of(closing.getStackTrace())
+            .anyMatch(frame -> frame.getClassName().equals(VirtualThreads.class.getName()));
   }
 
   @Test

@@ -102,6 +102,27 @@ class MachineFaultsTest {
     assertThat(json("/disk").getLong("syncsSlowed")).isEqualTo(healed.getLong("syncsSlowed"));
   }
 
+  /// The client port has the probes of etcd. Reads still work, since they need no write.
+  @Test
+  void noProbeIsReadyWhileTheLogHangs() throws Exception {
+    start(true);
+    var _ = json("/disk?slowSyncMillis=60000");
+    Thread writer = Thread.startVirtualThread(this::answerOrNull);
+    try {
+      Await.until("the log hangs", () -> operator("/readyz").body().contains("for its disk"));
+
+      for (String path : List.of("/readyz", "/health")) {
+        HttpResponse<String> probe = Requests.get(server.address(), path);
+        assertThat(probe.statusCode()).isEqualTo(503);
+        assertThat(probe.body()).contains("this node has been waiting for its disk");
+      }
+    } finally {
+      var _ = json("/disk?heal=true");
+      writer.join();
+    }
+    Await.until("it is ready", () -> Requests.get(server.address(), "/readyz").statusCode() == 200);
+  }
+
   @Test
   void failedSyncEndsTheNode() throws Exception {
     start(true);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class Greetings {
   private Greetings() {}
 
-  /// A node of incarnation 7 without an identity, as in an earlier release.
+  /// A node of incarnation 7 without an identity.
   public static Greeting of(NodeId id, @Nullable Address address) {
-    return new Greeting("test", id, address, 7, FormatVersion.RELEASE_0_5, 0, null);
+    return new Greeting("test", id, address, 7, FormatVersion.NEWEST, 1, null);
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.api.file;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.system.file.MalformedTextException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -23,14 +24,19 @@ public final class FileErrors {
     return failed(action, e, hint.isEmpty() ? "check the disk and the system's log" : hint);
   }
 
-  /// The same with a hint of the caller.
+  /// The same with a hint of the caller. Malformed text has the same error in each action.
   public static ClusterException failed(String action, IOException e, String hint) {
-    return ClusterException.local(action + ": " + reason(e), hint);
+    return e instanceof MalformedTextException
+        ? new ClusterException(problem(e))
+        : ClusterException.local(action + ": " + reason(e), hint);
   }
 
   /// The problem of a command that has failed with this error. An error of our own has its hint
   /// after the last semicolon.
   public static Problem problem(IOException e) {
+    if (e instanceof MalformedTextException) {
+      return new Problem(ErrorCode.USAGE, reason(e), hint(e));
+    }
     return Problem.of(ErrorCode.FAILED, describe(e)).orHint(hint(e));
   }
 
@@ -58,6 +64,8 @@ public final class FileErrors {
       case AccessDeniedException _ -> "correct its owner or mode, or name another one";
       case FileAlreadyExistsException _ -> "move it away, or name another one";
       case NotDirectoryException _ -> "name a directory";
+      case MalformedTextException _ ->
+          "if it is text, convert it, as with: iconv -f WINDOWS-1252 -t UTF-8";
       case IOException _
           when reason.matches(".*(No space left on device|quota exceeded|not enough space).*") ->
           "make room on this file system";

@@ -117,25 +117,32 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
   /// Names the nodes of an earlier release, as in "node 2 runs an earlier release". Empty if there
   /// are none. The cluster uses new formats once they are upgraded.
   public String earlierReleases() {
-    TreeSet<String> earlier = new TreeSet<>();
-    List<NodeReport> reports = reports();
-    long newest = reports.stream().mapToLong(node -> formats(node, 0)).max().orElse(0);
-    for (NodeReport node : reports) {
-      earlier.addAll(node.details().formats().membersWithOldFormats());
-      if (formats(node, newest) < newest) {
-        earlier.add(node.id());
-      }
-    }
-    List<String> ids = ids().stream().filter(earlier::contains).toList();
+    long newest = reports().stream().mapToLong(ClusterStatus::formats).max().orElse(0);
+    Stream<NodeReport> earlier = reports().stream().filter(node -> formats(node) < newest);
+    return sentence(
+        earlier.map(NodeReport::id).toList(), "runs an earlier release", "run an earlier release");
+  }
+
+  /// Names the members that are down and hold back new formats, as in "node 3 is down". Empty if
+  /// there are none.
+  public String downWithOldFormats() {
+    List<String> named =
+        reports().stream()
+            .flatMap(node -> node.details().formats().membersWithOldFormats().stream())
+            .toList();
+    Stream<String> down = nodes.stream().filter(node -> !node.reachable()).map(Row::id);
+    return sentence(down.filter(named::contains).toList(), "is down", "are down");
+  }
+
+  private static String sentence(List<String> ids, String ofOne, String ofSeveral) {
     return switch (ids.size()) {
       case 0 -> "";
-      case 1 -> "node " + ids.getFirst() + " runs an earlier release";
-      default -> "nodes " + String.join(", ", ids) + " run an earlier release";
+      case 1 -> "node " + ids.getFirst() + " " + ofOne;
+      default -> "nodes " + String.join(", ", ids) + " " + ofSeveral;
     };
   }
 
-  private static long formats(NodeReport node, long unknown) {
-    Long formats = node.details().formats().newest();
-    return formats == null ? unknown : formats;
+  private static long formats(NodeReport node) {
+    return node.details().formats().newest();
   }
 }

@@ -45,7 +45,7 @@ public record NodeReport(
 
   /// The parts of the status that do not decide who leads. A text is empty if it does not apply.
   ///
-  /// @param state the state in the node's lifecycle; releases before 0.7.0 report none
+  /// @param state the state in the node's lifecycle
   /// @param program the state of the program that is the state machine
   /// @param commandBytesMax the size of the largest command that the node accepts
   /// @param conflicts the wrong data directories and other clusters that the node has met
@@ -84,7 +84,7 @@ public record NodeReport(
               json.getBoolean("memoryFull"),
               json.has("awaitedTerms") ? Json.texts(json, "awaitedTerms") : null),
           json.getString("program", ""),
-          new Formats(Json.number(json, "formats"), Json.texts(json, "membersWithOldFormats")),
+          new Formats(json.getLong("formats"), Json.texts(json, "membersWithOldFormats")),
           new Links(Json.texts(json, "undropped"), json.getLong("droppedByFault"), roundTrips),
           json.getInt("maxRequestBytes", CommandSize.DEFAULT_BYTES_MAX),
           Json.texts(json, "conflicts"));
@@ -106,10 +106,9 @@ public record NodeReport(
       boolean memoryFull,
       @Nullable List<String> awaitedTerms) {}
 
-  /// @param newest the newest version of the formats that the node understands; null if a node of
-  ///   release 0.1.0 gives the report
-  /// @param membersWithOldFormats the members of an older release; only a leader knows them
-  public record Formats(@Nullable Long newest, List<String> membersWithOldFormats) {}
+  /// @param newest the newest version of the formats that the node understands
+  /// @param membersWithOldFormats the members that hold back new formats
+  public record Formats(long newest, List<String> membersWithOldFormats) {}
 
   /// @param undropped the nodes whose packets still pass, although this node is blocked
   /// @param droppedByFault the number of messages that were dropped at a cut link
@@ -130,8 +129,7 @@ public record NodeReport(
         json.getLong("commitIndex"),
         json.getLong("appliedIndex"),
         json.getLong("lastIndex"),
-        // Release 0.1.0 does not report it. The term of the node is nearly always the same.
-        json.getLong("lastTerm", json.getLong("term")),
+        json.getLong("lastTerm"),
         json.getBoolean("blocked"),
         new TreeSet<>(Json.texts(json, "blockedLinks")),
         Details.of(json));
@@ -149,7 +147,7 @@ public record NodeReport(
     json.put("commitIndex", commitIndex);
     json.put("appliedIndex", appliedIndex);
     json.put("lastIndex", lastIndex);
-    putIf(details.formats.newest != null, "lastTerm", lastTerm, json); // Release 0.1.0 has neither.
+    putIf(details.formats.newest > 0, "lastTerm", lastTerm, json); // Unknown without formats.
     json.put("firstIndex", details.storage.firstIndex);
     json.put("snapshotIndex", details.storage.snapshotIndex);
     putIf(!details.program.isEmpty(), "program", details.program, json);
@@ -164,7 +162,7 @@ public record NodeReport(
       json.put("awaitedTerms", new JsonArray(details.storage.awaitedTerms));
     }
     putIfAny("membersWithOldFormats", details.formats.membersWithOldFormats, json);
-    putIf(details.formats.newest != null, "formats", details.formats.newest, json);
+    json.put("formats", details.formats.newest);
     putIfAny("undropped", details.links.undropped, json);
     json.put("droppedByFault", details.links.droppedByFault);
     JsonObject roundTrips = new JsonObject(details.links.roundTripMicros);
@@ -179,13 +177,12 @@ public record NodeReport(
 
   /// The fields that every status has, all null, for a node that did not answer.
   static JsonObject jsonOfSilentNode() {
-    JsonObject json = of(new JsonObject(Map.of("formats", 0))).json();
+    JsonObject json = of(new JsonObject(Map.of("formats", 1))).json();
     json.replaceAll((_, _) -> null);
     return json;
   }
 
-  private static void putIf(
-      boolean applies, String field, @Nullable Object value, JsonObject json) {
+  private static void putIf(boolean applies, String field, Object value, JsonObject json) {
     if (applies) {
       json.put(field, value);
     }
@@ -254,11 +251,8 @@ public record NodeReport(
 
   /// Whether no link between this node and `peer` is cut at this node.
   public boolean isLinkedTo(String peer) {
-    return canSendTo(peer) && !blockedLinks.contains(peer + ">" + id);
-  }
-
-  /// Whether the link from this node to `peer` is not cut at this node.
-  public boolean canSendTo(String peer) {
-    return !blocked && !blockedLinks.contains(id + ">" + peer);
+    return !blocked
+        && !blockedLinks.contains(id + ">" + peer)
+        && !blockedLinks.contains(peer + ">" + id);
   }
 }

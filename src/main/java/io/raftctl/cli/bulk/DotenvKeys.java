@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /// Reads keys from a dotenv file, by the rules that Docker Compose and the dotenv libraries share
 /// (docs/use/export.md). Variables are not expanded.
 final class DotenvKeys {
-  private static final Pattern NAME = Pattern.compile("(?:export\\s+)?([^\\s'\"#]+)\\s*");
+  private static final Pattern NAME = Pattern.compile("(?:export\\s+)?([^\\s\\x00'\"#]+)\\s*");
   private static final Pattern COMMENT = Pattern.compile("\\s#.*");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$[{A-Z]");

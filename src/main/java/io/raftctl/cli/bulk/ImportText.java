@@ -1,16 +1,11 @@
 package io.raftctl.cli.bulk;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.api.ClusterException;
-import io.raftctl.cli.terminal.TextInput;
+import io.raftctl.system.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
-import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CharsetDecoder;
 
 /// The text of an import. It knows the current line, and limits the text of each key, so that an
 /// input of any size needs little memory. All line ends become line feeds.
@@ -20,13 +15,9 @@ final class ImportText extends Reader {
 
   private static final int BUFFER_LENGTH = 1 << 16;
 
-  private final InputStream in;
+  private final Reader in;
   private final String name;
-  private final CharsetDecoder decoder = UTF_8.newDecoder();
-  private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_LENGTH);
   private final CharBuffer chars = CharBuffer.allocate(BUFFER_LENGTH).limit(0);
-
-  private boolean isAtEnd;
 
   /// The line of the last character that was read.
   private long line = 1;
@@ -35,7 +26,7 @@ final class ImportText extends Reader {
   private int keyChars;
 
   ImportText(InputStream in, String name) {
-    this.in = new TextInput(in);
+    this.in = new TextReader(in, name);
     this.name = name;
   }
 
@@ -54,29 +45,11 @@ final class ImportText extends Reader {
 
   /// The next character, which stays unread; -1 at the end.
   int peek() throws IOException {
-    while (!chars.hasRemaining() && !isAtEnd) {
-      decode();
+    if (!chars.hasRemaining()) {
+      int count = in.read(chars.array());
+      chars.clear().limit(Math.max(0, count));
     }
     return chars.hasRemaining() ? chars.get(chars.position()) : -1;
-  }
-
-  /// Wrong bytes are reported only after the text before them was read, so that their line is
-  /// known.
-  private void decode() throws IOException {
-    int count;
-    try {
-      count = in.read(bytes.array(), bytes.position(), bytes.remaining());
-    } catch (CharacterCodingException e) {
-      throw mistake(line, "the text is not valid UTF-16");
-    }
-    bytes.position(bytes.position() + Math.max(0, count)).flip();
-    boolean isWrong = decoder.reset().decode(bytes, chars.clear(), count < 0).isError();
-    bytes.compact();
-    chars.flip();
-    if (isWrong && !chars.hasRemaining()) {
-      throw mistake(hasLineEnded ? line + 1 : line, "the text is not UTF-8; " + TextInput.ADVICE);
-    }
-    isAtEnd = count < 0 && !isWrong;
   }
 
   /// Returns the next other character, as [#peek] does.
@@ -97,9 +70,6 @@ final class ImportText extends Reader {
     hasLineEnded = next == '\n' || next == '\r';
     if (next == '\r' && peek() == '\n') {
       chars.get();
-    }
-    if (next == 0) {
-      throw mistake(line, "the input is not text, or is UTF-16 without a byte-order mark");
     }
     if (++keyChars > KEY_CHARS_MAX) {
       throw mistake(line, "the text of one key is longer than 16 MiB");

@@ -3,6 +3,7 @@ package io.raftctl.cli.check;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
@@ -17,6 +18,11 @@ import io.raftctl.lab.linearizability.Verdict;
 import io.raftctl.lab.linearizability.format.HistoryException;
 import io.raftctl.lab.linearizability.format.HistoryFormat;
 import io.raftctl.lab.linearizability.model.Models;
+import io.raftctl.system.file.MalformedTextException;
+import io.raftctl.system.file.TextReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -27,6 +33,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `check`: checks whether a history is linearizable.
 public final class CheckCommand extends Subcommand {
+  /// A Java array holds no more.
+  private static final long FILE_BYTES_MAX = Integer.MAX_VALUE - 8L;
+
   private final PositionalParamSpec file =
       syntax.name("0", "1", "HISTORY", "The file with the history.");
   private final OptionSpec model =
@@ -132,7 +141,17 @@ public final class CheckCommand extends Subcommand {
 
   private History read(Path path, String name) {
     try {
-      return history(HistoryText.read(path, name), name);
+      if (Files.size(path) > FILE_BYTES_MAX) {
+        throw ClusterException.local(name + " is larger than 2 GB", "split it by keys");
+      }
+      return history(TextReader.text(path, name), name);
+    } catch (NoSuchFileException e) {
+      throw ClusterException.local("the file " + name + " does not exist", "check its name");
+    } catch (MalformedTextException e) {
+      throw ClusterException.local(
+          FileErrors.reason(e), "name an uncompressed history in UTF-8, such as history.edn");
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot read " + name, e, "name a readable file");
     } catch (HistoryException e) {
       throw ClusterException.local(
           name + ": " + e.getMessage(), "docs/test/histories.md describes the formats");

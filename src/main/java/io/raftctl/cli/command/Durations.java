@@ -1,7 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.api.FaultLimits;
-import io.raftctl.lab.script.Times;
+import io.raftctl.api.Times;
 import io.raftctl.store.request.Lease;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;

@@ -4,15 +4,14 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.UserLogin;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
-import java.io.ByteArrayOutputStream;
+import io.raftctl.system.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -24,9 +23,8 @@ import picocli.CommandLine.Model.OptionSpec;
 /// No option takes a token or a password itself, because other users of the machine can see command
 /// lines.
 public final class IdentityOptions {
-  /// The maximum number of bytes kept. A token or a password is shorter, even with a byte-order
-  /// mark and blanks.
-  private static final int BYTES_MAX = 1024;
+  /// A token or a password is shorter, even with blanks.
+  private static final int CHARS_MAX = 1024;
 
   private final OptionSpec file;
   private final OptionSpec user;
@@ -128,19 +126,20 @@ public final class IdentityOptions {
   }
 
   private static String content(Console console, String name) throws IOException {
-    try (InputStream in = new TextInput(Files.newInputStream(console.directory().resolve(name)))) {
-      return new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+    try (InputStream in = Files.newInputStream(console.directory().resolve(name))) {
+      return new TextReader(in, name).readAtLeast(CHARS_MAX);
     }
   }
 
   /// Reads one line, and leaves the rest to the command.
   private static String line(InputStream in) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    for (int next = in.read();
-        next >= 0 && next != '\n' && line.size() < BYTES_MAX;
-        next = in.read()) {
-      line.write(next);
+    Reader text = new TextReader(in, "standard input", 1);
+    StringBuilder line = new StringBuilder();
+    for (int next = text.read();
+        next >= 0 && next != '\n' && line.length() < CHARS_MAX;
+        next = text.read()) {
+      line.append((char) next);
     }
-    return line.toString(StandardCharsets.UTF_8);
+    return line.toString();
   }
 }

@@ -37,7 +37,7 @@ public abstract class Subcommand {
   /// Converts arguments to the form that the model expects. Only a command that accepts other
   /// forms, such as `etcd`, overrides this.
   public List<String> normalized(List<String> arguments) {
-    return syntax.withoutAliases(arguments);
+    return arguments;
   }
 
   /// Runs after the arguments were parsed. Waits until the command is done.

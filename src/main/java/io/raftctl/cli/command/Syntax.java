@@ -1,11 +1,9 @@
 package io.raftctl.cli.command;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -21,9 +19,6 @@ public final class Syntax {
       Map.of("list", "ls", "rm", "remove", "remove", "rm");
 
   private final CommandSpec spec = CommandSpec.create();
-
-  /// The current name of each option that had another one in an earlier release.
-  private final Map<String, String> aliases = new TreeMap<>();
 
   /// Begins with the options that all commands have: `--help` and `-o`.
   public Syntax() {
@@ -68,25 +63,9 @@ public final class Syntax {
     return naming("file", name, label, description);
   }
 
-  /// The option `--report`, which names an HTML file. The help does not show its earlier names.
+  /// The option `--report`, which names an HTML file.
   public OptionSpec report(String description) {
-    aliases.put("--page", "--report");
-    aliases.put("--html", "--report");
     return file("--report", "FILE", description);
-  }
-
-  /// Replaces the earlier names of options by their current ones.
-  List<String> withoutAliases(List<String> arguments) {
-    List<String> current = new ArrayList<>(arguments);
-    for (int i = 0; i < current.size() && !current.get(i).equals("--"); i++) {
-      String argument = current.get(i);
-      int end = argument.contains("=") ? argument.indexOf('=') : argument.length();
-      String name = aliases.get(argument.substring(0, end));
-      if (name != null) {
-        current.set(i, name + argument.substring(end));
-      }
-    }
-    return current;
   }
 
   /// An option that names a thing of this kind, and refuses an empty name.

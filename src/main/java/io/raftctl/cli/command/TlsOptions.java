@@ -4,7 +4,6 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.security.QuickTls;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
@@ -56,11 +55,8 @@ public final class TlsOptions {
     }
   }
 
-  /// The same for a command that opens a few connections and ends.
+  /// The same for a client, which does not report changes of the files.
   public @Nullable TlsIdentity ofClient(Console console) {
-    if (file(authorities, console.env(), console.directory()) != null) {
-      QuickTls.prepare();
-    }
     return identity(console.env(), console.directory(), _ -> {});
   }
 

@@ -2,7 +2,7 @@ package io.raftctl.cli.etcd;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.FileErrors;
-import java.io.ByteArrayInputStream;
+import io.raftctl.system.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -74,27 +74,25 @@ final class ConfigFile {
 
   /// The first document; null if there is none.
   private @Nullable Node parse(Path file) {
-    byte[] bytes;
+    String text;
     try (InputStream input = Files.newInputStream(file)) {
-      bytes = input.readNBytes(BYTES_MAX + 1);
+      byte[] bytes = input.readNBytes(BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX) {
+        throw ClusterException.usage(name + " is larger than 64 KiB", "name etcd's configuration");
+      }
+      text = TextReader.text(bytes, name);
     } catch (IOException e) {
       throw FileErrors.failed("cannot read " + name, e, "correct --config-file");
     }
-    if (bytes.length > BYTES_MAX) {
-      throw ClusterException.usage(name + " is larger than 64 KiB", "name etcd's configuration");
-    }
     try {
       Iterator<Node> documents =
-          new Compose(LoadSettings.builder().build())
-              .composeAllFromInputStream(new ByteArrayInputStream(bytes))
-              .iterator();
+          new Compose(LoadSettings.builder().build()).composeAllFromString(text).iterator();
       return documents.hasNext() ? documents.next() : null;
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
       throw ClusterException.usage("%s, line %d: %s".formatted(name, line, e.getProblem()), HINT);
     } catch (YamlEngineException | StackOverflowError e) {
-      throw ClusterException.usage(
-          name + " is not YAML in UTF-8 or UTF-16, or is nested too deeply", HINT);
+      throw ClusterException.usage(name + " is not YAML, or is nested too deeply", HINT);
     }
   }
 

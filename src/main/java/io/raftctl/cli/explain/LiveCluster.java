@@ -34,7 +34,7 @@ final class LiveCluster {
     return printer(run).print(subject, run);
   }
 
-  /// Either source is enough. Earlier releases report no health, and a node with users shows no
+  /// Either source is enough. The health may not arrive in time, and a node with users shows no
   /// events before it has had a leader.
   ExitCode explain() {
     ClusterHealth health;

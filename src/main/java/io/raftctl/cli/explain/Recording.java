@@ -2,11 +2,10 @@ package io.raftctl.cli.explain;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.FileErrors;
-import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.page.RecordedPage;
 import io.raftctl.node.events.Event;
+import io.raftctl.system.file.TextReader;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ final class Recording {
       "give an HTML report of 'scenario run --report', 'simulate --report' or 'torture --report',"
           + " or one that 'save' wrote at the prompt of a local cluster";
 
-  /// Decoding needs the bytes, twice as much for the characters, and the string.
+  /// Decoding needs a growing buffer and the string, with up to two bytes for a character.
   private static final int COPIES = 4;
 
   private Recording() {}
@@ -34,15 +33,13 @@ final class Recording {
             "%s is larger than %d MiB, the limit for this heap".formatted(name, bytesMax >> 20),
             "give Java more memory, as with RAFTCTL_JAVA_OPTS=-Xmx8g");
       }
-      List<Event> events = RecordedPage.events(TextInput.read(file));
+      List<Event> events = RecordedPage.events(TextReader.text(file, name));
       if (events.isEmpty()) {
         throw ClusterException.usage(name + " is a recording without events", HINT);
       }
       return events;
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + " is not a recorded run: " + e.getMessage(), HINT);
-    } catch (CharacterCodingException e) {
-      throw ClusterException.usage(name + " is not a recorded run: it is not UTF-8 text", HINT);
     } catch (NoSuchFileException e) {
       throw ClusterException.local("the file " + name + " does not exist", "check its name");
     } catch (IOException e) {

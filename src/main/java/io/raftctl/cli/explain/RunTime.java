@@ -1,6 +1,6 @@
 package io.raftctl.cli.explain;
 
-import io.raftctl.lab.script.Times;
+import io.raftctl.api.Times;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Objects;

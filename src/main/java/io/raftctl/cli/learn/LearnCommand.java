@@ -23,7 +23,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -182,8 +181,6 @@ public final class LearnCommand extends Subcommand {
               NegativeCode.UNFINISHED,
               String.valueOf(left.getMessage()),
               "give a line for each question, and the lines of the task or 'skip'");
-    } catch (CharacterCodingException e) {
-      return report.misused("standard input is not valid UTF-8", TextInput.ADVICE);
     } finally {
       if (report.json()) {
         report.line(result.json(lesson));

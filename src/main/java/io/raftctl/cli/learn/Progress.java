@@ -73,7 +73,7 @@ final class Progress {
   void finishTask(String lesson, Outcome outcome) {
     add(lesson + (outcome == Outcome.SOLVED ? SOLVED : SKIPPED));
     if (outcome == Outcome.SOLVED) {
-      add(lesson + DONE); // Release 0.3.0 reads this line.
+      add(lesson + DONE);
     }
   }
 

@@ -21,7 +21,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -166,22 +165,16 @@ final class ClusterSession {
 
   /// Whether a line that has already arrived is a `save`. Then recording must begin before the
   /// first line, so that the saved page shows the effects of all lines.
-  ///
-  /// @throws ClusterException if those lines are not UTF-8. They cannot be read again
   static boolean isToSave(BufferedReader lines) throws IOException {
     char[] text = new char[LOOKAHEAD_CHARS];
     int count = 0;
     lines.mark(text.length);
-    try {
-      while (count < text.length && lines.ready()) {
-        int more = lines.read(text, count, text.length - count);
-        if (more < 0) {
-          break;
-        }
-        count += more;
+    while (count < text.length && lines.ready()) {
+      int more = lines.read(text, count, text.length - count);
+      if (more < 0) {
+        break;
       }
-    } catch (CharacterCodingException e) {
-      throw ClusterException.usage("standard input is not valid UTF-8", TextInput.ADVICE);
+      count += more;
     }
     lines.reset();
     return SAVE.matcher(new String(text, 0, count)).find();

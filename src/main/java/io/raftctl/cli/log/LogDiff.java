@@ -122,14 +122,11 @@ final class LogDiff {
     return entries.stream().allMatch(entry -> same(entry, entries.getFirst()));
   }
 
-  /// A node of an earlier release shows ids also for commands without a session.
   private static boolean same(LogEntry one, LogEntry other) {
     return one.index() == other.index()
         && one.term() == other.term()
         && (one.kind().equals(other.kind()) || (hasNoCommand(one) && hasNoCommand(other)))
-        && (one.requestId() == null
-            || other.requestId() == null
-            || one.requestId().equals(other.requestId()))
+        && Objects.equals(one.requestId(), other.requestId())
         && Arrays.equals(one.command(), other.command());
   }
 

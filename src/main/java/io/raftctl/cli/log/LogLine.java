@@ -4,7 +4,6 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.terminal.ControlCharacters;
 import io.raftctl.client.LogEntry;
-import io.raftctl.store.ReadableText;
 import java.util.Base64;
 
 /// The text and the JSON of an entry, from a directory or from a running node.
@@ -23,17 +22,8 @@ final class LogLine {
 
   /// The command, or the description of another entry, in one line; empty if there is neither.
   static String command(LogEntry entry) {
-    String text = entry.text() != null ? entry.text() : description(entry);
+    String text = entry.text() != null ? entry.text() : entry.description();
     return ControlCharacters.escaped(text.replace("\n", "\\n").replace("\r", "\\r"));
-  }
-
-  private static String description(LogEntry entry) {
-    if (entry.description() != null) {
-      return entry.description();
-    }
-    // Nodes of release 0.2.0 send no description.
-    boolean hasBytes = entry.kind().equals(LogEntry.COMMAND) && entry.text() == null;
-    return hasBytes ? ReadableText.command(entry.command()) : "";
   }
 
   /// The same, after the kind of an entry that is not a command.
@@ -65,9 +55,8 @@ final class LogLine {
     } else if (entry.kind().equals(LogEntry.COMMAND)) {
       json.put("commandBase64", Base64.getEncoder().encodeToString(entry.command()));
     }
-    String description = description(entry);
-    if (!description.isEmpty()) {
-      json.put("description", description);
+    if (!entry.description().isEmpty()) {
+      json.put("description", entry.description());
     }
     if (entry.applied() != null) {
       json.put("applied", entry.applied());

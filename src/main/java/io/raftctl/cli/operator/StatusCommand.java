@@ -15,7 +15,6 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.health.ClusterHealth;
 import io.raftctl.health.Measurements;
-import io.raftctl.health.NodeHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,6 +130,11 @@ public final class StatusCommand extends Subcommand {
     if (!earlier.isEmpty()) {
       report.line(earlier + "; the cluster uses new formats after the upgrade of all nodes");
     }
+    String down = status.downWithOldFormats();
+    if (!down.isEmpty()) {
+      report.line(
+          down + ", so the cluster cannot use new formats; start or remove the missing members");
+    }
     for (NodeReport node : status.reports()) {
       if (node.id().equals(status.leader()) && isFar(node)) {
         report.line("round trips of the leader, node " + node.id() + ": " + roundTrips(node));
@@ -161,7 +165,6 @@ public final class StatusCommand extends Subcommand {
         cells.addAll(
             health
                 .node(node.id())
-                .filter(NodeHealth::isMeasured)
                 .map(it -> wideCells(it.measurements()))
                 .orElse(List.of("-", "-", "-")));
       }

@@ -174,7 +174,7 @@ public final class EventRecording implements EventSink, KeptEvents {
     return state.getBoolean("paused") ? State.PAUSED : State.RUNNING;
   }
 
-  /// Whether a node has sent its log. Nodes of earlier releases only have a status.
+  /// Whether a node has sent its log. Nodes send none to a client that may read only some keys.
   public synchronized boolean hasLogs() {
     return latest.values().stream().anyMatch(state -> state.has("log"));
   }

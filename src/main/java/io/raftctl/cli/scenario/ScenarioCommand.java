@@ -24,7 +24,6 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -131,11 +130,7 @@ public final class ScenarioCommand extends Subcommand {
   /// The text of standard input, of a file, or of the built-in script of that name.
   private static String find(String name, Console console) throws IOException {
     if (name.equals("-")) {
-      try {
-        return TextInput.read(console.in(), source(name));
-      } catch (CharacterCodingException e) {
-        throw ClusterException.usage(source(name) + " is not valid UTF-8", TextInput.ADVICE);
-      }
+      return TextInput.read(console.in(), source(name));
     }
     Story own = BuiltInScenarios.named(name);
     String text =

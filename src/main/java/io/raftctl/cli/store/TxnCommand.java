@@ -1,7 +1,6 @@
 package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.ClientOptions;
@@ -15,7 +14,6 @@ import io.raftctl.store.request.RequestRules;
 import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.util.List;
 
 /// `txn`: reads and changes several keys at once, if conditions hold.
@@ -50,7 +48,7 @@ public final class TxnCommand extends Subcommand {
   @Override
   public ExitCode run(Report report) throws IOException {
     StoreClient store = new StoreClient(client.client(report.console()));
-    Request.Txn txn = TxnText.parse(input(report));
+    Request.Txn txn = TxnText.parse(TextInput.read(report.console().in(), "standard input"));
     try {
       RequestRules.check(txn, RequestRules.OPERATIONS_MAX);
     } catch (StoreException e) {
@@ -68,14 +66,6 @@ public final class TxnCommand extends Subcommand {
       print(result, report);
     }
     return result.succeeded() ? ExitCode.DONE : ExitCode.NEGATIVE;
-  }
-
-  private static String input(Report report) throws IOException {
-    try {
-      return TextInput.read(report.console().in(), "standard input");
-    } catch (CharacterCodingException e) {
-      throw ClusterException.usage("standard input is not UTF-8 text", TextInput.ADVICE);
-    }
   }
 
   private static void print(Result.Txn txn, Report report) {

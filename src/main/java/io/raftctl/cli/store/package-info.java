@@ -10,8 +10,7 @@
 /// Read [io.raftctl.client.store] first.
 ///
 /// `keys` sends a text command. So do `get`, `put` and `del`, unless they have an option from
-/// docs/use/store.md. Text commands also work with earlier releases and with a program behind
-/// `--exec` that supports them.
+/// docs/use/store.md. Text commands also work with a program behind `--exec` that supports them.
 @NullMarked
 package io.raftctl.cli.store;
 

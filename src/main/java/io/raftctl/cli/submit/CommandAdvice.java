@@ -94,7 +94,7 @@ final class CommandAdvice {
       return ignored + "; did you mean '" + verb + (words.length > 1 ? " " + words[1] : "") + "'?";
     }
     return verb.equals("incr") && command.contains(" --ttl")
-        ? ignored + "; --ttl needs a whole N, a time such as 30s, and release 0.6.0 on all nodes"
+        ? ignored + "; --ttl needs a whole N and a time such as 30s"
         : ignored;
   }
 }

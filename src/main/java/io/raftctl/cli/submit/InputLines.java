@@ -1,14 +1,13 @@
 package io.raftctl.cli.submit;
 
 import io.raftctl.api.CommandSize;
-import io.raftctl.cli.terminal.TextInput;
-import java.io.BufferedInputStream;
+import io.raftctl.system.file.TextReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a stream as unchanged bytes, because commands need not be UTF-8. [TextInput]
+/// The lines of a stream as unchanged bytes, because commands need not be UTF-8. [TextReader]
 /// handles a byte-order mark.
 ///
 /// A line ends at a line feed, a carriage return, both together, or the end of the stream. A line
@@ -25,8 +24,8 @@ final class InputLines {
   /// the next line, because the writer may wait for a reply before it writes more.
   private int end;
 
-  InputLines(InputStream in) {
-    this.in = new BufferedInputStream(new TextInput(in), 1 << 16);
+  InputLines(InputStream in) throws IOException {
+    this.in = TextReader.bytes(in, "standard input");
   }
 
   /// The next line without its end, or null at the end of the stream. A line of blanks and tabs is

@@ -1,13 +1,12 @@
 package io.raftctl.cli.submit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.store.request.Bytes;
+import io.raftctl.system.file.MalformedTextException;
+import io.raftctl.system.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ public final class InputValue {
   public static final String HELP = "; in a shell, - reads it from standard input.";
 
   /// More than any node takes.
-  private static final int BYTES_MAX = CommandSize.BYTES_MAX + 1;
+  private static final int CHARS_MAX = CommandSize.BYTES_MAX + 1;
 
   private InputValue() {}
 
@@ -53,17 +52,17 @@ public final class InputValue {
   /// @throws ClusterException if the stream holds no value. An empty stream may come from a command
   ///   that failed, and must not replace a stored value
   private static String read(InputStream in) throws IOException {
-    byte[] bytes = new TextInput(in).readNBytes(BYTES_MAX);
-    if (bytes.length == 0) {
+    String text;
+    try {
+      text = new TextReader(in, "standard input").readAtLeast(CHARS_MAX);
+    } catch (MalformedTextException e) {
+      throw ClusterException.usage(
+          FileErrors.reason(e), "store other bytes with 'raftctl put K --file FILE'");
+    }
+    if (text.isEmpty()) {
       throw ClusterException.usage("standard input is empty", "write '' for an empty value");
     }
-    if (bytes.length == BYTES_MAX) {
-      return new String(bytes, UTF_8); // Too large for every node, whose refusal names its limit.
-    }
-    String text = Bytes.wrap(bytes).exactText();
-    if (text == null) {
-      throw ClusterException.usage("standard input is not UTF-8 text", TextInput.STORE_ADVICE);
-    }
-    return text.replaceFirst("\r?\n\\z", "");
+    // The rest of a longer text is unread. Each node refuses it, and names its limit.
+    return text.length() >= CHARS_MAX ? text : text.replaceFirst("\r?\n\\z", "");
   }
 }

@@ -12,8 +12,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
-import io.raftctl.statemachine.Reply;
-import io.raftctl.store.ReadableText;
 import java.io.IOException;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -61,11 +59,7 @@ public final class OutcomeCommand extends Subcommand {
 
   private static ExitCode print(RequestId id, RequestStatus status, Report report) {
     return switch (status) {
-      case RequestStatus.Applied(Done sent) -> {
-        // Nodes of release 0.2.0 send typed results in their stored form.
-        Reply reply = ReadableText.reply(new Reply(sent.ok(), sent.reply()));
-        Done first =
-            new Done(sent.requestId(), sent.index(), sent.term(), reply.ok(), reply.text());
+      case RequestStatus.Applied(Done first) -> {
         JsonObject json = JsonData.of("state", "applied");
         json.putAll(Submission.json(first));
         report.print("applied at index " + first.index() + "\n" + first.reply(), json);

@@ -113,9 +113,9 @@ final class StreamSubmission {
   }
 
   private void read() {
-    InputLines input = new InputLines(report.console().in());
     IOException failure = null;
     try {
+      InputLines input = new InputLines(report.console().in());
       byte[] line = input.next();
       while (line != null && submitUnlessEmpty(line, input.number())) {
         line = input.next();

@@ -85,7 +85,7 @@ final class RunRecording implements AutoCloseable {
     }
   }
 
-  /// The page of the run. It has no events if all nodes are of earlier releases.
+  /// The page of the run. It has no events if the nodes have refused to send them.
   String html(TorturePlan plan, List<Round> rounds, TortureResult result, long endNanos)
       throws IOException, InterruptedException {
     recording.awaitNow(Map.of(), LAST_EVENTS_MAX);

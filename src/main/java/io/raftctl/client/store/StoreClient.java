@@ -6,7 +6,6 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome.Done;
@@ -73,8 +72,7 @@ public final class StoreClient {
   }
 
   /// Fails if the cluster has no store with revisions. Without this check before a write, the
-  /// program of `--exec` would get the bytes of the request, and an earlier release would log a
-  /// command that it does not understand.
+  /// program of `--exec` would get the bytes of the request.
   private void requireStore(ClusterClient client, boolean stale) {
     if (hasRevisions) {
       return;
@@ -202,17 +200,11 @@ public final class StoreClient {
       this.stale = stale;
     }
 
-    /// Like [#send], but names the nodes that need an upgrade.
+    /// Like [#send], but remembers that the store has revisions.
     JsonObject read(String route, JsonObject request) {
-      try {
-        JsonObject reply = send(route, request);
-        hasRevisions |= Gateway.revision(reply) > 0;
-        return reply;
-      } catch (ClusterException e) {
-        throw e.is(ErrorCode.NOT_FOUND)
-            ? new AdminClient(client).upgradeNeeded("has no store with revisions", e)
-            : e;
-      }
+      JsonObject reply = send(route, request);
+      hasRevisions |= Gateway.revision(reply) > 0;
+      return reply;
     }
 
     /// @throws ClusterException with [ErrorCode#NOT_FOUND] if the cluster has no store
@@ -233,7 +225,7 @@ public final class StoreClient {
             : new ClusterException(
                 ErrorCode.NOT_FOUND,
                 node.address() + " has no store with revisions",
-                "it runs a program (--exec), or an earlier release that needs an upgrade");
+                "it runs a program (--exec), or an upgrade is not finished");
       }
     }
   }

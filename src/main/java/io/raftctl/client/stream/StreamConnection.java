@@ -153,8 +153,7 @@ final class StreamConnection implements StreamSender.Connection {
   private static Problem problem(Refused refused) {
     ErrorCode code =
         refused.getCode().isEmpty() ? ErrorCode.INVALID : ErrorCode.of(refused.getCode());
-    return Problem.received(
-        code, refused.getReason(), refused.getHint().isEmpty() ? null : refused.getHint());
+    return Problem.received(code, refused.getReason(), refused.getHint());
   }
 
   @Override

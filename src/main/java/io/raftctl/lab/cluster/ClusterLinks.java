@@ -138,22 +138,8 @@ public final class ClusterLinks {
   public boolean delay(String id, Duration by, @Nullable Duration time) {
     Node node = node(id);
     Changes changes = new Changes(time);
-    changes.make(node, () -> delay(node, by, changes.timeLeft()));
+    changes.make(node, () -> probe.at(node.address).delay(by, changes.timeLeft()));
     return changes.begun;
-  }
-
-  private void delay(Node node, Duration by, @Nullable Duration time) {
-    try {
-      probe.at(node.address).delay(by, time);
-    } catch (ClusterException e) {
-      if (!e.is(ErrorCode.NOT_FOUND)) {
-        throw e;
-      }
-      if (!by.isZero()) {
-        throw ClusterException.unavailable(
-            "it runs an earlier release, which has no delays", "restart the node");
-      }
-    }
   }
 
   /// Heals all links of a local cluster, or those of a remote one that this object has cut.

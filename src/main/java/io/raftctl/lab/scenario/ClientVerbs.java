@@ -3,8 +3,8 @@ package io.raftctl.lab.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Times;
 import io.raftctl.lab.script.Line;
-import io.raftctl.lab.script.Times;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.world.NodePicture;

@@ -1,12 +1,12 @@
 package io.raftctl.lab.scenario;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Times;
 import io.raftctl.api.status.Convergence;
 import io.raftctl.api.status.Observation;
 import io.raftctl.lab.script.Cluster;
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.Nearest;
-import io.raftctl.lab.script.Times;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.fault.LinkCut;

@@ -4,6 +4,7 @@ import static io.raftctl.lab.script.Verb.Kind.NODES;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.FaultLimits;
+import io.raftctl.api.Times;
 import io.raftctl.api.status.Convergence;
 import io.raftctl.api.status.Observation;
 import io.raftctl.client.NodeSelector;

@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.FaultLimits;
 import io.raftctl.api.JsonData;
+import io.raftctl.api.Times;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

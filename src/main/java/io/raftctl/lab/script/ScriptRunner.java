@@ -4,7 +4,6 @@ import io.raftctl.api.ClusterException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -42,8 +41,6 @@ public final class ScriptRunner {
   /// The commands of this class. `repeat` cannot run them.
   private static final List<String> OWN = List.of(REPEAT, Expectation.WORD);
 
-  private static final int USAGE = 2;
-
   /// The time for which a failed line waits for an `expect exit N`.
   private static final int EXPECTATION_SECONDS_MAX = 1;
 
@@ -76,28 +73,17 @@ public final class ScriptRunner {
     this.transcript = transcript;
   }
 
-  /// Returns 0 at the end or at `exit`, 1 if an expectation is not met, 2 if the input is not
-  /// UTF-8, or the exit code of a line that failed.
-  ///
-  /// @param file the name of the script in messages; empty for standard input
-  public int run(BufferedReader lines, String file) throws IOException {
-    name = file;
-    try {
-      return runAll(lines);
-    } catch (CharacterCodingException e) {
-      String place = last == null ? "" : " after line " + last.number;
-      String source = name.isEmpty() ? "standard input" : name;
-      err.println("raftctl: " + source + " is not valid UTF-8" + place);
-      return USAGE;
-    }
-  }
-
   /// Whether any line has run.
   public boolean hasRun() {
     return last != null;
   }
 
-  private int runAll(BufferedReader lines) throws IOException {
+  /// Returns 0 at the end or at `exit`, 1 if an expectation is not met, or the exit code of a line
+  /// that failed.
+  ///
+  /// @param file the name of the script in messages; empty for standard input
+  public int run(BufferedReader lines, String file) throws IOException {
+    name = file;
     int number = 0;
     for (String line = next(lines); line != null; line = next(lines)) {
       number++;

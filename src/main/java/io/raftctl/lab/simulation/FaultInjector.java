@@ -41,6 +41,7 @@ final class FaultInjector {
       case Action.Start(NodeId id) -> canStart(world.node(id));
       case Action.Pause(NodeId id, _) -> world.node(id).running();
       case Action.Suspend(NodeId id, _) -> world.node(id).running();
+      case Action.Reset(NodeId id) -> world.node(id).running();
       case Action.Heal _ -> !cutEnds.isEmpty();
       case Action.HandOver(NodeId asked, _) -> world.node(asked).running();
       case Action.Change(NodeId asked, _, _) -> world.node(asked).leads();
@@ -71,6 +72,7 @@ final class FaultInjector {
       case Action.Suspend(NodeId id, long micros) -> world.node(id).suspend(micros);
       case Action.Jump(NodeId id, long micros) -> world.node(id).clockJumps(micros);
       case Action.Cut(LinkCut linkCut) -> cut(linkCut);
+      case Action.Reset(NodeId id) -> reset(id);
       case Action.Heal _ -> heal();
       case Action.HandOver(NodeId asked, NodeId successor) -> world.node(asked).transfer(successor);
       case Action.Change(NodeId asked, List<NodeId> voters, List<NodeId> learners) ->
@@ -87,6 +89,11 @@ final class FaultInjector {
       case Action.Memory(NodeId id, int percent) -> useMemory(world.node(id), percent);
       case Action.Ask ask -> workload.send(ask, () -> {});
     }
+  }
+
+  private void reset(NodeId id) {
+    world.note(id, "the connections of " + id + " are reset");
+    network.reset(id);
   }
 
   private void restartWith(NodeId id, Consumer<DirectoryMistakes> change) {

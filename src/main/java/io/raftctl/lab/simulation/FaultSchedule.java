@@ -62,7 +62,20 @@ final class FaultSchedule {
     }
     if (load.faultMicrosMean() > 0) {
       planNext();
+      if (!load.named() && config.has(FaultConfig.PARTITIONS)) {
+        planReset(RandomSources.of(world.seed(), "resets"));
+      }
     }
+  }
+
+  /// Resets have random numbers of their own, so that they do not make other faults rarer.
+  private void planReset(RandomGenerator ofResets) {
+    after(
+        1 + ofResets.nextLong(8 * load.faultMicrosMean()),
+        () -> {
+          perform(new Action.Reset(world.cluster().anyNode(ofResets).id()));
+          planReset(ofResets);
+        });
   }
 
   private void planNext() {
@@ -202,7 +215,9 @@ final class FaultSchedule {
   }
 
   private boolean mayAdd(NodeId node, Configuration members) {
-    return !members.removed().contains(node) || (members.allowsReturn() && random.nextInt(4) == 0);
+    // Only a configuration with an identity counts the returns of a node.
+    return !members.removed().contains(node)
+        || (members.identity().isFounded() && random.nextInt(4) == 0);
   }
 
   private void troubleDisk(SimulatedNode node) {

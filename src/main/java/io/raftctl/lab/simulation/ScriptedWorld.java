@@ -174,24 +174,17 @@ public final class ScriptedWorld {
       }
     }
     workload.checkAtEnd();
-    if (agrees && cluster.config().core().isToScale() && hasFormats(FormatVersion.RELEASE_0_5)) {
+    boolean hasNewestFormats =
+        leader().filter(id -> members(id).formats() == FormatVersion.NEWEST).isPresent();
+    if (agrees && cluster.config().core().isToScale() && hasNewestFormats) {
       RandomGenerator random = RandomSources.of(seed, "recovery");
-      if (hasFormats(FormatVersion.RELEASE_0_7)) {
-        new LostBlocks(cluster, RandomSources.of(seed, "blocks")).check();
-      }
+      new LostBlocks(cluster, RandomSources.of(seed, "blocks")).check();
       new FullDisks(cluster, random).check();
       new LostValues(cluster, random).check();
-
-      if (hasFormats(FormatVersion.RELEASE_0_6)) {
-        new ExpiringCounter(cluster, random).check();
-        new CompetingWorkers(cluster, random).check();
-      }
+      new ExpiringCounter(cluster, random).check();
+      new CompetingWorkers(cluster, random).check();
     }
     recoverOne();
-  }
-
-  private boolean hasFormats(int version) {
-    return leader().filter(id -> members(id).formats() >= version).isPresent();
   }
 
   /// Creates a new cluster from the data of one machine. The machine's own node restarts.

@@ -44,9 +44,6 @@ public final class ReplyGate {
 
   private boolean leads;
 
-  /// Whether all members understand marks, so that this node may propose them.
-  private boolean mayMark;
-
   /// The last term in which this node led.
   private long ledTerm;
 
@@ -95,10 +92,8 @@ public final class ReplyGate {
   /// Records the result of a turn of the loop.
   ///
   /// @param term the term that this node leads, or 0
-  /// @param marksKnown whether all members understand marks
-  public synchronized void turn(long term, boolean marksKnown, long now, List<Entry> committed) {
+  public synchronized void turn(long term, long now, List<Entry> committed) {
     tick = now;
-    mayMark = marksKnown;
     leads = term > 0;
     if (term > ledTerm) {
       ledTerm = term;
@@ -119,7 +114,7 @@ public final class ReplyGate {
   ///
   /// @param sessions the sessions in the snapshot. If they no longer show whether the leader of the
   ///   snapshot's last term marked replies, the settings of this node decide
-  /// @param marksKnown whether all members understood marks then
+  /// @param marksKnown whether the formats of the log allowed marks then
   public synchronized void continueAfter(EntryId last, SessionTable sessions, boolean marksKnown) {
     RequestId settled = ReplyMark.Kind.SETTLED.request(last.term());
     marks.restored(
@@ -158,7 +153,7 @@ public final class ReplyGate {
 
   /// The mark that this node has to propose now, or null. [#ended] must follow.
   public synchronized @Nullable ReplyMark due() {
-    if (!leads || !mayMark || marking != null || tick == markedTick) {
+    if (!leads || marking != null || tick == markedTick) {
       return null; // A refused mark is proposed again, at most once a tick.
     }
     marking = wanted();

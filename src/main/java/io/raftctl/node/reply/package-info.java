@@ -42,8 +42,7 @@
 /// whether a client got the reply. So `n` is never skipped, and the nodes wait for the program as
 /// with `ticksMax` 0. To avoid this, each reply would need a commit of its own.
 ///
-/// **Nodes of raftctl 0.1.0** would run commands that the others skip. So a leader proposes marks
-/// only once all members understand them ([io.raftctl.raft.members.FormatVersion]). Its first
+/// **A term without marks**, as in a log of raftctl 0.1.0, skips nothing. A leader's first
 /// `SETTLED` of a term tells the followers to wait for marks from there on.
 @NullMarked
 package io.raftctl.node.reply;

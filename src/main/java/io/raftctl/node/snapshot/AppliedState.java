@@ -12,7 +12,6 @@ import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
-import io.raftctl.storage.snapshot.CheckpointFormat;
 import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotFormat;
@@ -41,20 +40,9 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     writeSessionsAndAccess(writer);
   }
 
-  /// The state as a checkpoint that all members could read.
-  SnapshotStore.CheckpointBody checkpoint() {
-    int version =
-        formats() >= FormatVersion.RELEASE_0_7
-            ? CheckpointFormat.VERSION
-            : CheckpointFormat.WITHOUT_BLOCKS;
-    return new SnapshotStore.CheckpointBody(version, writer -> writeCheckpoint(writer, version));
-  }
-
-  private void writeCheckpoint(SnapshotWriter writer, int version) throws IOException {
-    CheckpointOutput target = new CheckpointOutput(writer, version);
-    boolean takesBlocks = version != CheckpointFormat.WITHOUT_BLOCKS;
-    try (OutputStream section =
-        takesBlocks ? new ReferringOutput(target) : ReferringOutput.withoutBlocks(target)) {
+  /// Writes the sections of a checkpoint.
+  void writeCheckpoint(SnapshotWriter writer) throws IOException {
+    try (OutputStream section = new ReferringOutput(new CheckpointOutput(writer))) {
       state.machine().write(section);
     }
     writeSessionsAndAccess(writer);
@@ -64,7 +52,7 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     try (DataOutputStream section = new DataOutputStream(writer.section(SnapshotFormat.SESSIONS))) {
       state.sessions().save(section);
     }
-    if (!state.access().equals(AccessTable.EMPTY)) { // Release 0.1.0 does not know this section.
+    if (!state.access().equals(AccessTable.EMPTY)) {
       try (DataOutputStream section = new DataOutputStream(writer.section(SnapshotFormat.TOKENS))) {
         AccessFormat.write(state.access(), section);
       }
@@ -80,10 +68,6 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
 
   /// The version of the formats that the cluster could write at `last`.
   public int formats() {
-    return formats(configuration);
-  }
-
-  static int formats(byte[] configuration) {
     return configuration.length == 0
         ? FormatVersion.FIRST
         : ConfigurationFormat.decode(configuration).formats();

@@ -3,7 +3,6 @@ package io.raftctl.node.snapshot;
 import io.raftctl.node.values.ValueLoader;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
@@ -147,7 +146,7 @@ public final class IncomingLoader {
     try {
       if (loaded.state() != null && file.isPresent()) {
         receiver.publishAsValueFile(
-            file.getAsInt(), loaded.configuration(), loaded.state().checkpoint());
+            file.getAsInt(), loaded.configuration(), loaded.state()::writeCheckpoint);
       } else {
         receiver.publish();
       }
@@ -160,13 +159,10 @@ public final class IncomingLoader {
     }
   }
 
-  /// The large values stay in the received file if a checkpoint may refer to them, and if the file
-  /// is not too long for a value file.
+  /// The large values stay in the received file, unless it is too long for a value file.
   private LoadedSnapshot loadedInPlace(Snapshot snapshot, SnapshotReader reader, ValueLoader loader)
       throws IOException {
-    AppliedState.requireConfiguration(reader);
-    if (AppliedState.formats(reader.header().configuration()) >= FormatVersion.RELEASE_0_5
-        && fitsIntoValueFile(snapshot)) {
+    if (fitsIntoValueFile(snapshot)) {
       loader.leaveValuesInPlace();
     }
     return LoadedSnapshot.load(reader, machine, loader);

@@ -5,7 +5,6 @@ import io.raftctl.node.values.Cleaning;
 import io.raftctl.node.values.ValueStore;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes one snapshot, in steps: values, cleaning, the snapshot itself, and the removal of the
 /// files that it replaces. The node takes turns between them, and may crash.
 ///
-/// A state with large values is saved as a checkpoint, once all members understand that format.
+/// A state with large values is saved as a checkpoint.
 final class SnapshotJob {
   /// @param freesSpace whether the snapshot replaces all older ones and the log, so that cleaned
   ///   files can be removed at once
@@ -68,10 +67,6 @@ final class SnapshotJob {
     this.done = done;
   }
 
-  static boolean allowsCheckpoint(AppliedState state) {
-    return state.formats() >= FormatVersion.RELEASE_0_5;
-  }
-
   void start() {
     environment.saving().execute(() -> run(this::writeValues));
   }
@@ -100,7 +95,7 @@ final class SnapshotJob {
       values.dropUnused(state.state().machine(), plan.round, store.valueFiles());
     }
     long last = state.last().index();
-    boolean replaces = plan.freesSpace || (plan.needsCheckpoint && allowsCheckpoint(state));
+    boolean replaces = plan.freesSpace || plan.needsCheckpoint;
     if (newest() > last || (newest() == last && (!replaces || last == 0))) {
       done.accept(new Result(null, false, false));
       return;
@@ -122,9 +117,9 @@ final class SnapshotJob {
   }
 
   private void save(ValueStore.Cleaned cleaned) throws IOException {
-    if (!cleaned.needed().isEmpty() && allowsCheckpoint(state)) {
+    if (!cleaned.needed().isEmpty()) {
       values.sync();
-      store.saveCheckpoint(state.last(), state.configuration(), state.checkpoint());
+      store.saveCheckpoint(state.last(), state.configuration(), state::writeCheckpoint);
     } else {
       var _ = store.save(state.last(), state.configuration(), state::write);
     }
@@ -153,7 +148,7 @@ final class SnapshotJob {
     }
     values.files().removeUnused();
     // A snapshot that was received meanwhile still needs its checkpoint.
-    boolean isCurrent = allowsCheckpoint(state) && newest() == state.last().index();
+    boolean isCurrent = newest() == state.last().index();
     boolean hasFreed = plan.freesSpace && values.files().bytes() < valueBytes;
     done.accept(new Result(null, isCurrent, hasFreed && !cleaned.isComplete()));
   }

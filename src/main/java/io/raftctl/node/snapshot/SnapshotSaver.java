@@ -65,7 +65,7 @@ public final class SnapshotSaver {
     SNAPSHOT,
     /// A snapshot that replaces the older ones and the log.
     SPACE,
-    /// A checkpoint as soon as the formats allow one, even if no entry was applied.
+    /// A checkpoint, even if no entry was applied.
     CHECKPOINT,
     /// That checkpoint replaces the older ones, which refer to a corrupt block.
     REPLACEMENT
@@ -73,8 +73,8 @@ public final class SnapshotSaver {
 
   /// A snapshot could not be written, and none was written since.
   ///
-  /// @param wasCheckpoint if not, the failure says nothing about the space for one
-  private record Failure(long retryTick, boolean wasCheckpoint, boolean lackedSpace) {}
+  /// @param hadState if not, nothing was written, and a checkpoint need not wait for the retry
+  private record Failure(long retryTick, boolean hadState, boolean lackedSpace) {}
 
   private record Repair(BlockCopy copy, CompletableFuture<Void> done) {}
 
@@ -236,7 +236,7 @@ public final class SnapshotSaver {
     }
   }
 
-  /// Requests a checkpoint as soon as the formats allow one. Any thread may call this.
+  /// Requests a checkpoint at the next upkeep. Any thread may call this.
   void wantCheckpoint() {
     events.add(() -> requests.add(Request.CHECKPOINT));
   }
@@ -299,10 +299,10 @@ public final class SnapshotSaver {
   }
 
   private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
-    if (requests.contains(Request.CHECKPOINT) && (failure == null || !failure.wasCheckpoint)) {
+    if (requests.contains(Request.CHECKPOINT) && (failure == null || !failure.hadState)) {
       state.accept(
           now -> {
-            if (now != null && SnapshotJob.allowsCheckpoint(now)) {
+            if (now != null) {
               want();
             }
           });
@@ -415,17 +415,16 @@ public final class SnapshotSaver {
       space.restoreReserve();
     }
     space.measure();
-    post(() -> snapshotEnded(result, true, SnapshotJob.allowsCheckpoint(state)));
+    post(() -> snapshotEnded(result, true, true));
   }
 
   /// @param isRequested whether the snapshot is retried after a failure
-  private void snapshotEnded(
-      SnapshotJob.Result result, boolean isRequested, boolean wasCheckpoint) {
+  private void snapshotEnded(SnapshotJob.Result result, boolean isRequested, boolean hadState) {
     activity = Activity.IDLE;
     IOException cause = result.failure();
     boolean isRetried = cause != null && (isRequested || failure != null);
     boolean lackedSpace = cause instanceof NoRoomException;
-    failure = isRetried ? new Failure(ticks + RETRY_TICKS, wasCheckpoint, lackedSpace) : null;
+    failure = isRetried ? new Failure(ticks + RETRY_TICKS, hadState, lackedSpace) : null;
     if (result.isCheckpointCurrent()) {
       requests.remove(Request.CHECKPOINT);
       requests.remove(Request.REPLACEMENT);

@@ -1,7 +1,6 @@
 package io.raftctl.node.values;
 
 import io.raftctl.statemachine.LargeValue;
-import io.raftctl.statemachine.StateOutput;
 import io.raftctl.storage.snapshot.CheckpointOutput;
 import io.raftctl.store.history.BlockOutput;
 import java.io.IOException;
@@ -14,17 +13,6 @@ public final class ReferringOutput extends BlockOutput {
   public ReferringOutput(CheckpointOutput target) {
     super(target);
     this.target = target;
-  }
-
-  /// A stream for releases before 0.7.0, which gets the events of blocks instead of references to
-  /// them.
-  public static StateOutput withoutBlocks(CheckpointOutput target) {
-    return new StateOutput(target) {
-      @Override
-      public void writeLarge(LargeValue value) throws IOException {
-        target.refer(((DiskValue) value).place());
-      }
-    };
   }
 
   @Override

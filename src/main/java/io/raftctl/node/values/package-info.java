@@ -22,8 +22,8 @@
 ///   Raft log keeps it durable until then. Pointing into the log would tie its truncation and
 ///   repair to the store. Cost: each value is written twice.
 /// - **A checkpoint is a snapshot with references in place of the values.** A start reads only the
-///   keys. Peers and backups get the snapshot that it stands for, so older releases understand
-///   them. Cost: a sender reads each value separately.
+///   keys. Peers and backups get the snapshot that it stands for, which needs no other file. Cost:
+///   a sender reads each value separately.
 /// - **A snapshot is loaded and synced while it arrives.** The load reads from the page cache, and
 ///   ends soon after the transfer. Cost: two more threads.
 /// - **A received snapshot becomes a value file.** Its values are written once. Only those that lie

@@ -28,9 +28,9 @@ import java.util.TreeMap;
 /// - **Restored nodes** have entries before the founding. They conflict unless these entries have
 ///   the same `origin`.
 /// - **A cluster of an earlier release** is identified by the incarnations that its log records,
-///   because no member can change its incarnation there. Once all members are upgraded, the leader
-///   makes these records the permanent identity. The members may differ between two logs, so only
-///   the common ones are compared.
+///   because no member can change its incarnation there. The first leader of a newer release makes
+///   these records the permanent identity. The members may differ between two logs, so only the
+///   common ones are compared.
 ///
 /// A copy of a whole cluster has the identity of its original. A node whose configurations are all
 /// corrupt has no identity until they are repaired. It follows no leader that records another

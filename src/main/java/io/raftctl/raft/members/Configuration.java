@@ -203,11 +203,6 @@ public record Configuration(
         rejoins);
   }
 
-  /// Whether a removed node may become a member again.
-  public boolean allowsReturn() {
-    return formats >= FormatVersion.RELEASE_0_7;
-  }
-
   public long rejoinsOf(NodeId node) {
     return rejoins.getOrDefault(node, 0L);
   }

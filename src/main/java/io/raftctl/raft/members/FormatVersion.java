@@ -8,12 +8,21 @@ package io.raftctl.raft.members;
 /// a version, the leader records it in the configuration ([Configuration#formats()]). Only from
 /// that entry on may the cluster write formats of this version.
 ///
+/// A node refuses peers below the [#FLOOR]. So the entry that opens a term records at least that
+/// version, and a leader writes its formats without a check. A lower version in the log only says
+/// how to apply the entries that follow it. A leader of 0.7.0 may still append such entries,
+/// because it keeps the version while a member is down.
+///
 /// A node that joins later, or that continues from a snapshot, gets the configuration before it
 /// gets anything that relies on it. An older node refuses the configuration itself, and says that
 /// it must be upgraded.
 public final class FormatVersion {
-  /// The formats of release 0.1.0, whose nodes send no version.
+  /// The formats of release 0.1.0.
   public static final int FIRST = 0;
+
+  /// The version of simulated nodes whose log looks like those in the paper. It needs no entry that
+  /// records a version or an identity.
+  public static final int PAPER = FIRST;
 
   /// The formats that release 0.2.0 adds: marks of replies ([io.raftctl.node.reply]), access tokens
   /// ([io.raftctl.statemachine.access]), states of the store with revisions
@@ -26,20 +35,18 @@ public final class FormatVersion {
   /// because older releases refuse the directories of its first members.
   public static final int RELEASE_0_3 = 4;
 
-  /// The formats that release 0.4.0 adds: the alarms of an operator.
-  public static final int RELEASE_0_4 = 5;
-
-  /// The formats that release 0.5.0 adds: checkpoints, which refer to value files. They never leave
-  /// their node, but an older release could not open its data directory.
-  public static final int RELEASE_0_5 = 6;
-
   /// The formats that release 0.6.0 adds: configurations with a [ClusterIdentity], in which a
   /// member can get a new incarnation, and counters that expire.
   public static final int RELEASE_0_6 = 7;
 
   /// The formats that release 0.7.0 adds: configurations in which a removed node is a member again.
-  /// An older release would refuse that node. Checkpoints may refer to blocks of the history.
   public static final int RELEASE_0_7 = 8;
+
+  /// The version that every peer must understand: that of the last release.
+  public static final int FLOOR = RELEASE_0_7;
+
+  /// The name of that release, for messages.
+  public static final String FLOOR_RELEASE = "0.7.0";
 
   /// The newest version that this release understands.
   public static final int NEWEST = RELEASE_0_7;

@@ -65,11 +65,8 @@ public record MembershipChange(
   }
 
   /// The refusal of a removed node. The removed node itself reports the same reason.
-  ///
-  /// Earlier releases recognize the longer text.
-  public static String refusalOfRemoved(NodeId node, Configuration members) {
-    String removal = "node " + node + " was removed";
-    return members.allowsReturn() ? removal : removal + ", and its id cannot be used again";
+  public static String refusalOfRemoved(NodeId node) {
+    return "node " + node + " was removed";
   }
 
   /// The configuration that begins this change. If the voters differ by one node at most, it is
@@ -85,9 +82,8 @@ public record MembershipChange(
       throw new IllegalArgumentException("a cluster needs at least one voter");
     }
     for (NodeId node : before.removed()) {
-      if (voters.contains(node) || (learners.contains(node) && !before.allowsReturn())) {
-        String remedy = before.allowsReturn() ? "; add it as a learner first" : "; take a new one";
-        throw new IllegalArgumentException(refusalOfRemoved(node, before) + remedy);
+      if (voters.contains(node)) {
+        throw new IllegalArgumentException(refusalOfRemoved(node) + "; add it as a learner first");
       }
     }
     for (NodeId node : learners) {

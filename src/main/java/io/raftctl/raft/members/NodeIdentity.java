@@ -4,7 +4,7 @@ import io.raftctl.raft.NodeId;
 import java.util.SortedMap;
 
 /// The identity of a node and its cluster, as stored in its directory. The node sends it along with
-/// its messages. Releases before 0.6.0 send none.
+/// its messages.
 ///
 /// @param records the incarnations of the members, by the node's latest configuration
 /// @param rejoins how often this node has rejoined or was added again, by that configuration

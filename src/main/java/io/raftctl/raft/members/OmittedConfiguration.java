@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 /// The new cluster does not have the old members. But the entry keeps the version of the formats
 /// that the configuration allowed ([FormatVersion]), because later entries may need it: the store
 /// understands requests with revisions only from such an entry on. The data are that version, an
-/// int, or nothing for the formats of release 0.1.0. That release ignores them.
+/// int, or nothing for the formats of release 0.1.0.
 public final class OmittedConfiguration {
   private OmittedConfiguration() {}
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// int formats ([FormatVersion#RELEASE_0_3])  long revision  byte dropsTokens
 /// ```
 ///
-/// The entry has no command and no members. Older releases refuse it because of its length.
+/// The entry has no command and no members.
 ///
 /// @param revision the revision with which the store continues; 0 to keep the old one
 /// @param dropsTokens whether all access tokens are revoked

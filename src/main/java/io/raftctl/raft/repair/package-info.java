@@ -73,7 +73,9 @@
 ///   and every node that sends it a message. Candidates, even removed ones, and learners without a
 ///   leader send messages. A lone voter may have no other nodes to ask. Any node that has also lost
 ///   its term and vote ([io.raftctl.raft.ReportedTerms]) must know all members before it votes
-///   again, so it waits for the snapshot first.
+///   again. A peer that cannot offer a snapshot yet therefore sends the members at the base. That
+///   peer's program may be unable to apply the base before a later commit, and this commit may need
+///   the node's vote.
 ///
 /// The package imports the records of the core and nothing else of the project.
 ///

@@ -199,7 +199,7 @@ final class GrpcCall implements ServerStream.Listener {
 
   @Override
   public boolean endsSoon() {
-    return !method.lasts();
+    return method.endsSoon();
   }
 
   @Override

@@ -37,18 +37,15 @@ import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.ValueSearch;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.history.BlockCopy;
-import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Passes requests on to the leader in the protocol of etcd, which nodes of every release with
-/// revisions understand.
+/// Passes requests on to the leader in the protocol of etcd.
 public final class EtcdLink implements LeaderLink {
   private final LocalMember served;
   private final PeerChannels channels;
@@ -112,8 +109,7 @@ public final class EtcdLink implements LeaderLink {
 
   @Override
   public CompletableFuture<ValueSearch.Found> findValues(Forwarding to, List<LostValue> wanted) {
-    KeySpace own = (KeySpace) Objects.requireNonNull(served.store()).state();
-    return new ValueRequest(this, to, wanted, own).send();
+    return ValueRequest.send(this, to, wanted);
   }
 
   @Override

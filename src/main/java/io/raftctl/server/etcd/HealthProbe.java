@@ -2,8 +2,10 @@ package io.raftctl.server.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.node.Lifecycle;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.JsonData;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.Readiness;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
@@ -53,9 +55,9 @@ public final class HealthProbe {
     this.admin = admin;
   }
 
-  /// Checks whether a leader answers, whether this node has caught up since its start, and whether
-  /// both have room. Probes that restart an unhealthy node exclude the checks of the leader and of
-  /// the room, because a restart brings neither.
+  /// Checks whether a leader answers, whether this node is ready, and whether both have room.
+  /// Probes that restart an unhealthy node exclude the checks of the leader and of the room,
+  /// because a restart brings neither.
   public CompletableFuture<RouteResponse> health(RouteRequest request, Caller caller) {
     boolean mayBeFull = excluded(request).contains("NOSPACE");
     boolean isLocal = "true".equals(request.query().get("serializable"));
@@ -66,7 +68,9 @@ public final class HealthProbe {
             reason ->
                 RouteResponse.json(
                     reason.isEmpty() ? 200 : 503,
-                    "{\"health\":\"%s\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason)));
+                    JsonWriter.string(
+                        JsonData.of("health", String.valueOf(reason.isEmpty()))
+                            .and("reason", reason))));
   }
 
   private String reasonOfHealth(boolean mayBeFull, boolean isLocal) {
@@ -115,19 +119,15 @@ public final class HealthProbe {
     return switch (check) {
       case DATA_CORRUPTION -> served.node().corruption();
       case SERIALIZABLE_READ -> served.node().halted() == null ? "" : "etcdserver: server stopped";
-      case LINEARIZABLE_READ -> now.leader() == null ? "etcdserver: no leader" : read();
+      case LINEARIZABLE_READ ->
+          now.leader() == null
+              ? "etcdserver: no leader"
+              : Readiness.obstacle(served.node()).orElseGet(this::read);
       case NON_LEARNER -> now.members().staysLearner(now.id()) ? "not supported for learner" : "";
     };
   }
 
   private String read() {
-    Lifecycle lifecycle = served.node().lifecycle();
-    if (!lifecycle.hasCaughtUp()) {
-      return "the node has not caught up since its start";
-    }
-    if (lifecycle.state() != Lifecycle.State.SERVING) {
-      return "the node " + lifecycle.state().activity();
-    }
     return store
         .execute(Caller.NODE.withTimeout(PROBE_MAX), PROBE, Result.class)
         .handle((_, failure) -> failure == null ? "" : LATE)

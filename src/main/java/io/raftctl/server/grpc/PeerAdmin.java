@@ -73,7 +73,9 @@ public final class PeerAdmin implements Peers, AutoCloseable {
         true,
         (answer, reply) ->
             Optional.ofNullable(answer.report())
-                .map(report -> new NodeHealth(report, WireStatus.measurements(reply))));
+                .flatMap(
+                    report ->
+                        WireStatus.measurements(reply).map(it -> new NodeHealth(report, it))));
   }
 
   /// @param result gets an empty reply if there is none

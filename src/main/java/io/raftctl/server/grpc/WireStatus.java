@@ -1,7 +1,6 @@
 package io.raftctl.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.Json;
@@ -12,6 +11,7 @@ import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -55,7 +55,7 @@ final class WireStatus {
         .setRejoining(details.storage().awaitedTerms() != null)
         .addAllAwaitedTerms(Objects.requireNonNullElse(details.storage().awaitedTerms(), List.of()))
         .addAllMembersWithOldFormats(details.formats().membersWithOldFormats())
-        .setFormats(Objects.requireNonNullElse(details.formats().newest(), 0L).intValue())
+        .setFormats((int) details.formats().newest())
         .addAllUndropped(details.links().undropped())
         .setDroppedByFault(details.links().droppedByFault())
         .putAllRoundTripMicros(details.links().roundTripMicros())
@@ -72,9 +72,8 @@ final class WireStatus {
         .build();
   }
 
-  static Measurements measurements(StatusReply reply) {
-    JsonObject json = Json.object(reply.getMeasurements());
-    return json == null ? Measurements.NONE : Measurements.of(json);
+  static Optional<Measurements> measurements(StatusReply reply) {
+    return Optional.ofNullable(Json.object(reply.getMeasurements())).map(Measurements::of);
   }
 
   static NodeReport decode(StatusReply reply) {
@@ -101,7 +100,7 @@ final class WireStatus {
                 reply.getMemoryFull(),
                 reply.getRejoining() ? reply.getAwaitedTermsList() : null),
             reply.getProgram(),
-            new NodeReport.Formats((long) reply.getFormats(), reply.getMembersWithOldFormatsList()),
+            new NodeReport.Formats(reply.getFormats(), reply.getMembersWithOldFormatsList()),
             new NodeReport.Links(
                 reply.getUndroppedList(),
                 reply.getDroppedByFault(),

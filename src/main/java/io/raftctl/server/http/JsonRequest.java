@@ -8,6 +8,8 @@ import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
+import io.raftctl.system.file.TextReader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -66,11 +68,9 @@ public final class JsonRequest {
 
   private static String text(byte[] body) {
     try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-      // Some programs on Windows write a byte order mark before the text.
-      return text.startsWith("\ufeff") ? text.substring(1) : text;
-    } catch (CharacterCodingException e) {
-      throw RequestException.invalid("the body is not UTF-8");
+      return TextReader.text(body, "the body");
+    } catch (IOException e) {
+      throw RequestException.invalid(String.valueOf(e.getMessage()));
     }
   }
 

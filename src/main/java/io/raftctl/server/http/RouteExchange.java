@@ -99,6 +99,9 @@ final class RouteExchange {
   private boolean hasPlace;
   private boolean isLongAnswer;
 
+  /// Whether the response may go on without end, or may wait for other clients.
+  private boolean isEndless;
+
   /// The second of the last data, or of the beginning or the end of a wait for memory.
   private int receivedSecond;
 
@@ -125,7 +128,7 @@ final class RouteExchange {
 
   /// Whether the request is in progress, and gets its whole response soon.
   boolean endsSoon() {
-    return step != Step.ENDED && !isLongAnswer;
+    return step != Step.ENDED && !isEndless;
   }
 
   /// Checks the client and the budget before any of the body is kept.
@@ -141,7 +144,7 @@ final class RouteExchange {
               head,
               PortTls.session(wire.channel().pipeline()) != null,
               RequestClient.of(wire.channel(), head.headers()),
-              action -> connection.execute(() -> watch(action)));
+              (action, endsSoon) -> connection.execute(() -> watch(action, endsSoon)));
     } catch (IllegalArgumentException malformed) {
       refuse(HttpProblems.MALFORMED);
       return;
@@ -210,10 +213,11 @@ final class RouteExchange {
     }
   }
 
-  private void watch(Runnable onDisconnect) {
+  private void watch(Runnable onDisconnect, boolean endsSoon) {
     if (step == Step.ANSWERING) {
       disconnected = onDisconnect;
       isLongAnswer = true;
+      isEndless = !endsSoon;
       wire.onLongAnswer();
     } else {
       onDisconnect.run();
@@ -224,6 +228,7 @@ final class RouteExchange {
     body.close();
     RouteResponse.Stream stream = response.stream();
     if (stream != null) {
+      isEndless |= !isLongAnswer && response.mayBeEndless(); // A long answer has said it itself.
       awaitMemory(response, stream);
     } else if (wire.isOpen()) {
       disconnected = () -> {};

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A complete HTTP request.
@@ -26,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// @param client the credentials of the client
 /// @param headers those of [#HEADERS] that are given
 /// @param body at most [RequestBody#bytesMax] bytes; never changed
-/// @param onDisconnect takes an action that runs if the client closes the connection before it has
-///   the whole answer. Used only for answers that may take very long, because a client that closes
-///   only its sending side then gets no answer
 /// @param memory the part of the node's budget that the answer may use
 /// @param cancellation whether the client has given up
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
@@ -41,9 +37,18 @@ public record RouteRequest(
     Credentials client,
     Map<String, String> headers,
     byte[] body,
-    Consumer<Runnable> onDisconnect,
+    DisconnectWatch onDisconnect,
     RequestMemory memory,
     Cancellation cancellation) {
+  /// Used only for answers that may take very long, because a client that closes only its sending
+  /// side then gets no answer.
+  @FunctionalInterface
+  public interface DisconnectWatch {
+    /// @param action runs if the client closes the connection before it has the whole answer
+    /// @param endsSoon whether a stopping node finishes the answer
+    void watch(Runnable action, boolean endsSoon);
+  }
+
   /// The request headers that are passed on to the routes.
   private static final List<String> HEADERS =
       List.of(
@@ -69,7 +74,7 @@ public record RouteRequest(
   /// @param isTls whether the request came over TLS
   /// @throws IllegalArgumentException if the target cannot be decoded
   public static RouteRequest of(
-      HttpRequest head, boolean isTls, Credentials client, Consumer<Runnable> onDisconnect) {
+      HttpRequest head, boolean isTls, Credentials client, DisconnectWatch onDisconnect) {
     // A client that uses this node as a proxy also sends scheme and host (RFC 9112, 3.2.2).
     String target = head.uri().replaceFirst("(?i)^https?://[^/?]*", "");
     QueryStringDecoder decoder = new QueryStringDecoder(target);

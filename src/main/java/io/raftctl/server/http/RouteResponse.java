@@ -61,6 +61,11 @@ public record RouteResponse(
     return new RouteResponse(200, contentType, new byte[0], Map.of(), stream, memory);
   }
 
+  /// Whether the response is [#streamed].
+  boolean mayBeEndless() {
+    return memory != null && memory.share() == Share.STREAMS;
+  }
+
   /// The same response with one more header.
   public RouteResponse with(String name, String value) {
     Map<String, String> more = new TreeMap<>(headers);

@@ -2,14 +2,10 @@ package io.raftctl.server.live;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.Json;
-import io.raftctl.api.JsonData;
 import io.raftctl.api.SingleRequest;
-import io.raftctl.api.status.Members;
-import io.raftctl.api.status.NodeReport;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.security.ClientCredentials;
 import java.io.BufferedReader;
@@ -25,16 +21,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The events of a node at another address, read from its `GET /v1/events`.
-///
-/// Nodes of earlier releases do not have this route. From these nodes it reads the status, twice a
-/// second.
 final class RemoteEvents implements EventSource {
   private static final int CONNECT_MILLIS_MAX = 1000;
 
   /// A node sends its time at short intervals, even if it has no new events.
   private static final int SILENCE_MILLIS_MAX = 2000;
-
-  private static final long STATUS_PAUSE_MILLIS = 500;
 
   /// The message of the JDK if a connection is open, but the other side does not answer.
   private static final String READ_TIMEOUT = "Read timed out";
@@ -63,7 +54,7 @@ final class RemoteEvents implements EventSource {
 
   @Override
   public void pass(EventRequest request, EventSink sink) throws IOException, InterruptedException {
-    status(); // Fails if another node has this address now.
+    checkId();
     HttpURLConnection open =
         open(
             "/v1/events?node=%s&follow=%s&record=%s"
@@ -86,9 +77,7 @@ final class RemoteEvents implements EventSource {
     } finally {
       open.disconnect();
     }
-    if (status == 404) {
-      passStatus(request.follows(), sink);
-    } else if (status != 200) {
+    if (status != 200) {
       throw new IOException(address + " answered " + status);
     } else if (request.follows()) {
       throw new IOException(address + " has closed the connection");
@@ -175,64 +164,16 @@ final class RemoteEvents implements EventSource {
     return new IOException(address + " does not answer as a node does");
   }
 
-  private JsonObject get(String path) throws IOException {
-    HttpURLConnection open = open(path);
+  /// Fails if another node has this address now.
+  private void checkId() throws IOException {
+    HttpURLConnection open = open("/v1/status");
     connect(open);
     try (InputStream answer = SingleRequest.answer(open)) {
       byte[] body = answer.readAllBytes();
-      return expected(open.getResponseCode() == 200 ? Json.object(body) : null);
-    }
-  }
-
-  private JsonObject status() throws IOException {
-    JsonObject status = get("/v1/status");
-    if (!id.equals(status.getString("id"))) {
-      throw new IOException(address + " is not node " + id);
-    }
-    return status;
-  }
-
-  private void passStatus(boolean follows, EventSink sink)
-      throws IOException, InterruptedException {
-    sink.begins();
-    do {
-      JsonObject state = state(status(), expected(Members.of(get("/v1/members"))));
-      long now = clockMicros.getAsLong();
-      JsonObject event = JsonData.of("at", now).and("node", id).and("now", state);
-      sink.take(List.of(event), now);
-      if (follows) {
-        Thread.sleep(STATUS_PAUSE_MILLIS);
-      }
-    } while (follows);
-  }
-
-  /// The fields of the state that the status contains. The terms of the entries are missing.
-  private static JsonObject state(JsonObject status, Members members) {
-    NodeReport report = NodeReport.of(status);
-    JsonObject now = new JsonObject();
-    now.put("up", true);
-    now.put("paused", false);
-    now.put("obstacle", null);
-    now.put("role", report.role().text());
-    now.put("term", report.term());
-    now.put("leader", report.leader());
-    now.put("last", report.lastIndex());
-    now.put("commit", report.commitIndex());
-    now.put("applied", report.appliedIndex());
-    now.put("snapshot", status.getLong("snapshotIndex"));
-    JsonArray voters = new JsonArray();
-    JsonArray cut = new JsonArray();
-    for (Members.Member member : members.members()) {
-      if (member.votes()) {
-        voters.add(member.id());
-      }
-      if (!member.id().equals(report.id()) && !report.canSendTo(member.id())) {
-        cut.add(member.id());
+      JsonObject status = expected(open.getResponseCode() == 200 ? Json.object(body) : null);
+      if (!id.equals(status.getString("id"))) {
+        throw new IOException(address + " is not node " + id);
       }
     }
-    now.put("voters", voters);
-    now.put("cut", cut);
-    now.put("ignored", report.blocked() ? cut : new JsonArray());
-    return now;
   }
 }

@@ -149,7 +149,7 @@ public final class AdminRoutes {
     if (time == null) {
       return ok(admin.changeLinks(caller, node, link, cuts).json());
     }
-    // Over gRPC, a node of an earlier release would ignore the time. Over HTTP, it refuses it.
+    // The request of gRPC has no field for the time.
     return node.equals(served.id())
         ? ok(served.faults().cutFor(link, time).json())
         : PassedRequest.send(

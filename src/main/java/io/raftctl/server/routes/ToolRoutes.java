@@ -3,9 +3,9 @@ package io.raftctl.server.routes;
 import static io.raftctl.server.http.HttpProblems.line;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.health.DutyReport;
-import io.raftctl.node.Lifecycle;
+import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.Readiness;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
@@ -22,7 +22,7 @@ public final class ToolRoutes {
   }
 
   /// `/block` and `/unblock`. The names that `/v1/block` takes are refused, because the client may
-  /// mean another node. Other parameters are ignored, as in release 0.1.0.
+  /// mean another node. Other parameters are ignored.
   public RouteResponse changeLinks(RouteRequest request, boolean cuts) {
     for (String name : List.of("node", "from", "to")) {
       if (request.query().containsKey(name)) {
@@ -44,34 +44,20 @@ public final class ToolRoutes {
 
   /// Whether a rolling restart may stop the next node.
   public RouteResponse ready() {
-    Lifecycle lifecycle = served.node().lifecycle();
-    NodeStatus status = served.node().status();
-    if (lifecycle.state() == Lifecycle.State.HALTED) {
+    Node node = served.node();
+    if (node.halted() != null) {
       return live();
     }
-    String corruption = served.node().corruption();
+    NodeStatus status = node.status();
+    String corruption = node.corruption();
     String damage = corruption.isEmpty() ? "" : "; " + corruption;
-    if (lifecycle.isReady(status)) {
-      Optional<DutyReport> obstacle = served.node().obstacle();
-      if (obstacle.isPresent()) {
-        return line(503, "this node " + obstacle.get().text() + damage);
-      }
-      String disk = status.obstacles().diskFull() ? "; the disk of this node is full" : "";
-      String memory =
-          status.obstacles().memoryFull()
-              ? "; the memory of this node is full or at its quota"
-              : "";
-      return line(200, "ok, node " + status.leader() + " leads" + disk + memory + damage);
+    Optional<String> obstacle = Readiness.obstacle(node);
+    if (obstacle.isPresent()) {
+      return line(503, obstacle.get() + damage);
     }
-    String activity = "this node " + lifecycle.state().activity();
-    if (lifecycle.isEnding()) {
-      return line(503, activity);
-    }
-    return status.leader() == null
-        ? line(503, "no leader is known" + damage)
-        : line(
-            503,
-            "node %s leads, and %s: it has applied %d entries"
-                .formatted(status.leader(), activity, status.log().appliedIndex()));
+    String disk = status.obstacles().diskFull() ? "; the disk of this node is full" : "";
+    String memory =
+        status.obstacles().memoryFull() ? "; the memory of this node is full or at its quota" : "";
+    return line(200, "ok, node " + status.leader() + " leads" + disk + memory + damage);
   }
 }

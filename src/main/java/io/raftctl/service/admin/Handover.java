@@ -10,14 +10,10 @@ import io.raftctl.raft.NodeId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Transfers the leadership if this node cannot do a duty on which all clients depend, and another
 /// voter can. The core does that itself for a disk that hangs or is full, because it knows sooner.
 public final class Handover {
-  /// A program that has ended once is running again by then.
-  private static final long FAILING_MILLIS_MIN = 2_000;
-
   private static final Duration TRANSFER_TIME_MAX = Duration.ofSeconds(10);
 
   private final Node node;
@@ -34,20 +30,10 @@ public final class Handover {
   public void check(NodeHealth own) {
     if (own.status().leads()) {
       own.measurements().duties().stream()
-          .filter(Handover::delaysClients)
+          .filter(DutyReport::endsLeadership)
           .min(Comparator.comparing(report -> report.duty() == Duty.APPLY))
           .ifPresent(report -> handOver(own, report));
     }
-  }
-
-  /// A program that is only slow may be as slow on each node, and its command must stay with one
-  /// leader until it is skipped.
-  private static boolean delaysClients(DutyReport report) {
-    return switch (report.duty()) {
-      case RUN, APPLY -> true;
-      case RUN_PROGRAM -> report.fails() && report.millis() >= FAILING_MILLIS_MIN;
-      default -> false;
-    };
   }
 
   private void handOver(NodeHealth own, DutyReport report) {
@@ -72,7 +58,6 @@ public final class Handover {
   private static boolean canLead(NodeHealth voter) {
     return !voter.status().details().storage().diskFull()
         && !voter.status().details().storage().memoryFull()
-        && Stream.of(Duty.RUN, Duty.APPEND, Duty.FOLLOW, Duty.RUN_PROGRAM)
-            .noneMatch(voter.measurements()::reports);
+        && !voter.measurements().has(Duty.Consequence.NO_SUCCESSOR);
   }
 }

@@ -171,11 +171,24 @@ public final class LocalMember {
                 awaited == null ? null : texts(awaited)),
             program == null ? "" : program.health().text(),
             new NodeReport.Formats(
-                (long) FormatVersion.NEWEST, texts(status.membersWithOldFormats())),
+                (long) FormatVersion.NEWEST, texts(membersWithOldFormats(status))),
             new NodeReport.Links(
                 cut.undropped(), links.traffic.droppedByFault().sum(), roundTripMicros),
             commandBytesMax,
             links.conflicts.get()));
+  }
+
+  /// The members that hold back the newest formats. A leader of 0.7.0 does not name those that are
+  /// down, so its followers name the members that they cannot reach.
+  private Collection<NodeId> membersWithOldFormats(NodeStatus status) {
+    if (status.leads()
+        || !node.hasCaughtUp()
+        || status.members().formats() == FormatVersion.NEWEST) {
+      return status.membersWithOldFormats();
+    }
+    return status.members().members().stream()
+        .filter(member -> links.traffic.linkFailure(member) != null)
+        .toList();
   }
 
   public static List<String> texts(Collection<NodeId> nodes) {

@@ -108,7 +108,7 @@ public record MemberRequest(
   private void requirePossible(Configuration before) {
     for (NodeId node : add.keySet()) {
       // Only an operator undoes a removal.
-      if (present || !before.allowsReturn()) {
+      if (present) {
         requireNotRemoved(node, before);
       }
     }
@@ -138,10 +138,8 @@ public record MemberRequest(
   private static void requireNotRemoved(NodeId node, Configuration before) {
     if (before.removed().contains(node)) {
       throw RequestException.excluded(
-          MembershipChange.refusalOfRemoved(node, before),
-          before.allowsReturn()
-              ? "add it again first: raftctl member add " + node + "=HOST:PORT"
-              : "use a new id and an empty data directory, or upgrade all members to 0.7.0");
+          MembershipChange.refusalOfRemoved(node),
+          "add it again first: raftctl member add " + node + "=HOST:PORT");
     }
   }
 

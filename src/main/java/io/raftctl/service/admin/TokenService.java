@@ -4,8 +4,6 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.api.TokenList;
 import io.raftctl.node.Answer;
-import io.raftctl.node.NodeStatus;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
@@ -91,20 +89,7 @@ public final class TokenService {
   }
 
   private CompletableFuture<TokenList> change(Caller caller, AccessChange change) {
-    NodeStatus now = served.requireLeader();
-    boolean isNew =
-        change instanceof AccessChange.CreateToken(AccessToken token)
-            && (token.endMillis() != 0 || token.roles().contains(ClientRole.METRICS.text()));
-    if (now.members().formats() < (isNew ? FormatVersion.RELEASE_0_3 : FormatVersion.RELEASE_0_2)) {
-      throw new RequestException(
-          ErrorCode.UNAVAILABLE,
-          now.membersWithOldFormats().isEmpty()
-              ? "the nodes have not agreed yet to use tokens"
-              : "nodes of earlier releases do not know "
-                  + (isNew ? "such tokens: " : "tokens: ")
-                  + now.membersWithOldFormats(),
-          "upgrade these nodes, or try again in a moment");
-    }
+    var _ = served.requireLeader();
     RequestId id = Objects.requireNonNullElseGet(caller.writeId(), commands::newId);
     long deadline = admin.background().nanos() + caller.timeout().toNanos();
     CompletableFuture<Answer> submitted = new CompletableFuture<>();

@@ -5,7 +5,6 @@ import io.raftctl.api.EtcdError;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Blocking;
@@ -206,33 +205,18 @@ public final class UserService {
     }
     return leader.write(
         caller.withWriteId(null),
-        (timeout, result, failed) -> {
-          NodeStatus now = node.status();
-          if (now.leads() && now.members().formats() < FormatVersion.RELEASE_0_3) {
-            failed.accept(now.lacksFormats());
-            return;
-          }
-          commands.submit(
-              caller.withTimeout(timeout),
-              change,
-              answer -> {
-                if (answer instanceof Answer.Done done) {
-                  admin.background().soon(() -> finish(done, reply, result));
-                } else {
-                  failed.accept(answer);
-                }
-              });
-        },
-        to -> {
-          // A leader of release 0.2.0 does not know the request.
-          if (node.status().members().formats() < FormatVersion.RELEASE_0_3) {
-            throw new RequestException(
-                EtcdError.NOT_CAPABLE.problem(
-                    "users need release 0.3.0 on all nodes; upgrade them, or try again in"
-                        + " a moment"));
-          }
-          return remote.send(to);
-        });
+        (timeout, result, failed) ->
+            commands.submit(
+                caller.withTimeout(timeout),
+                change,
+                answer -> {
+                  if (answer instanceof Answer.Done done) {
+                    admin.background().soon(() -> finish(done, reply, result));
+                  } else {
+                    failed.accept(answer);
+                  }
+                }),
+        remote);
   }
 
   private <A> void finish(Answer.Done done, Supplier<A> reply, CompletableFuture<A> result) {

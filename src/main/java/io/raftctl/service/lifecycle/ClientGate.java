@@ -2,6 +2,7 @@ package io.raftctl.service.lifecycle;
 
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.Readiness;
 import io.raftctl.service.Background;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ final class ClientGate {
   }
 
   void start() {
-    CompletableFuture<NodeStatus> ready = node.when(now -> node.lifecycle().isReady(now));
+    CompletableFuture<NodeStatus> ready = node.when(_ -> Readiness.isReady(node));
     var _ = ready.thenRun(() -> opened.complete(null));
     var _ = opened.thenRun(() -> ready.cancel(false));
     check(0);

@@ -9,7 +9,6 @@ import io.raftctl.transport.PeerConnections.Response;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -32,7 +31,7 @@ record Exclusion(
   @Nullable Expulsion expulsion(boolean isLeaderless, boolean hasCaughtUp) {
     // A node that was added again passes its own removal while it catches up.
     if (status.isRemoved(status.id()) && (hasCaughtUp || isLeaderless)) {
-      String why = MembershipChange.refusalOfRemoved(status.id(), status.members());
+      String why = MembershipChange.refusalOfRemoved(status.id());
       return Expulsion.of(new PeerRefusal(RefusalKind.EXCLUDED, why));
     }
     if (self != null && self.isRolledBack()) {
@@ -45,7 +44,7 @@ record Exclusion(
     for (Map.Entry<NodeId, PeerRefusal> refusal : refusals.entrySet()) {
       boolean hasOtherLeader = status.leader() != null && !refusal.getKey().equals(status.leader());
       if ((lacksQuorum && (refusals.size() > 1 || !hasOtherLeader))
-          || (isLeaderless && isProof(refusal.getKey(), refusal.getValue().kind()))) {
+          || (isLeaderless && refusal.getValue().kind() != RefusalKind.DUPLICATE)) {
         return Expulsion.of(refusal.getValue());
       }
     }
@@ -55,22 +54,20 @@ record Exclusion(
   private boolean isFinal(RefusalKind kind) {
     return switch (kind) {
       case EXCLUDED, OUTDATED, DUPLICATE -> true;
-      // A node of an earlier release also says this to the members of other clusters.
       case LOST_DISK ->
           self != null
               && !self.isRecorded()
               && !self.mayRejoin()
               && !status.obstacles().damage().any();
-      case OTHER_CLUSTER, OTHER_HISTORY, UNKNOWN_NODE, WRONG_RECEIVER, UNDECIDED, OTHER -> false;
+      case OTHER_CLUSTER,
+          OTHER_HISTORY,
+          UNKNOWN_NODE,
+          WRONG_RECEIVER,
+          OLD_RELEASE,
+          UNDECIDED,
+          OTHER ->
+          false;
     };
-  }
-
-  /// Whether the refusal comes from the log of this node's own history. A peer without a greeting
-  /// has not compared the histories.
-  private boolean isProof(NodeId peer, RefusalKind kind) {
-    return kind == RefusalKind.LOST_DISK
-        || (kind != RefusalKind.DUPLICATE
-            && Objects.requireNonNull(responses.get(peer)).greeting() != null);
   }
 
   /// Whether a majority of the members has another cluster name, or their leader does not know this

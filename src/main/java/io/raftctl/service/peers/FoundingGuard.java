@@ -4,6 +4,7 @@ import io.raftctl.node.Node;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections.Response;
 import io.raftctl.transport.PeerRefusal;
@@ -22,7 +23,7 @@ final class FoundingGuard {
   private final Node local;
 
   /// The latest answers of the nodes in the settings. An answer that proves a lost disk stays when
-  /// its peer stops.
+  /// its peer stops. So does that of an old release, which stops in order to be upgraded.
   private final SortedMap<NodeId, Response> responses = new TreeMap<>();
 
   private @Nullable String obstacle;
@@ -40,13 +41,16 @@ final class FoundingGuard {
   /// @param response null if the peer cannot be reached
   synchronized void contacted(NodeId peer, @Nullable Response response) {
     NodeIdentity self = local.identity();
-    if (self == null || !settings.members().containsKey(peer)) {
+    // The nodes of the paper have no incarnation, and no data to protect.
+    if (self == null
+        || self.incarnation() == NodeIncarnation.UNKNOWN
+        || !settings.members().containsKey(peer)) {
       return;
     }
     Response before = responses.get(peer);
     if (response != null) {
       responses.put(peer, response);
-    } else if (before != null && !provesLostDisk(before, self)) {
+    } else if (before != null && !provesLostDisk(before, self) && !isOld(before)) {
       responses.remove(peer);
     }
     String found = self.cluster().isFounded() ? null : findObstacle(self);
@@ -62,6 +66,9 @@ final class FoundingGuard {
       Response response = peer.getValue();
       String node = "node %s at %s".formatted(peer.getKey(), response.address());
       NodeIdentity identity = identity(response);
+      if (isOld(response)) {
+        return node + " runs an old release, and may have the data of one";
+      }
       if (provesLostDisk(response, self)) {
         return node + " knows this node with another data directory";
       }
@@ -112,9 +119,11 @@ final class FoundingGuard {
 
   private boolean provesLostDisk(Response response, NodeIdentity self) {
     NodeIdentity peer = identity(response);
-    return peer == null
-        ? response.refusal() != null && response.refusal().kind() == RefusalKind.LOST_DISK
-        : peer.recordsOther(self.id(), self.incarnation());
+    return peer != null && peer.recordsOther(self.id(), self.incarnation());
+  }
+
+  private static boolean isOld(Response response) {
+    return response.refusal() != null && response.refusal().kind() == RefusalKind.OLD_RELEASE;
   }
 
   /// Null for a cluster of another name, such as the one that a restored cluster replaces.

@@ -12,7 +12,6 @@ import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.service.Background;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.Greeting;
-import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.time.Duration;
@@ -47,11 +46,9 @@ final class LoneNodeGuard {
   private final Background clock;
   private final SortedMap<NodeId, Call> calls = new TreeMap<>();
 
-  /// A member that has refused this node's directory. Releases before 0.6.0 show a claim only so.
-  private @Nullable Address refusing;
-
   private boolean beganEmpty;
   private boolean isListening;
+  private boolean wasCalledByOldRelease;
 
   LoneNodeGuard(PeerSettings settings, Node local, Background clock) {
     this.settings = settings;
@@ -75,6 +72,10 @@ final class LoneNodeGuard {
   void greeted(Greeting sender) {
     NodeIdentity identity = sender.identity();
     Address address = sender.address();
+    if (sender.isBelowFloor()) {
+      calledByOldRelease();
+      return;
+    }
     if (identity == null || address == null || !settings.namesNoPeer()) {
       return;
     }
@@ -93,10 +94,10 @@ final class LoneNodeGuard {
     }
   }
 
-  synchronized void contacted(PeerConnections.Response response) {
-    if (response.refusal() != null && response.refusal().kind() == RefusalKind.LOST_DISK) {
-      refusing = response.address();
-    }
+  /// The greeting of an old release is no claim. But it may become one with the upgrade of its
+  /// sender, so a node that listens for claims keeps listening.
+  private synchronized void calledByOldRelease() {
+    wasCalledByOldRelease = true;
   }
 
   /// The reason to end; null if the node runs on. Called at intervals.
@@ -120,10 +121,7 @@ final class LoneNodeGuard {
     if (!claims.isEmpty()) {
       return lostDisk(formerCluster(ofSameCluster(claims, claims.getFirst())));
     }
-    if (refusing != null) {
-      return lostDisk(new Expulsion.FormerCluster(settings.cluster(), List.of(refusing)));
-    }
-    if (isListening && hasListened) {
+    if (isListening && hasListened && !wasCalledByOldRelease) {
       isListening = false;
       local.blockFounding(false);
     }

@@ -1,12 +1,14 @@
 package io.raftctl.service.peers;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.Build;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.security.CertifiedName;
@@ -27,6 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// nodes that they are not members.
 public final class PeerAdmission implements PeerCheck {
   private static final PeerRefusal UNDECIDED = new PeerRefusal(RefusalKind.UNDECIDED, "");
+
+  static final PeerRefusal OLD_RELEASE =
+      new PeerRefusal(
+          RefusalKind.OLD_RELEASE,
+          ("%2$s cannot work with releases before %1$s; upgrade all nodes to %1$s first, or stop"
+                  + " all nodes and start them with %2$s")
+              .formatted(FormatVersion.FLOOR_RELEASE, Build.version()));
 
   private static final PeerRefusal OTHER_HISTORY =
       new PeerRefusal(
@@ -85,6 +94,9 @@ public final class PeerAdmission implements PeerCheck {
     if (refusal == null
         || (refusal.kind() == RefusalKind.OTHER_CLUSTER && wrongId(sender, to, caller) == null)) {
       lone.greeted(sender);
+    }
+    if (refusal == null && sender.isBelowFloor()) {
+      refusal = OLD_RELEASE;
     }
     if (refusal == null) {
       known.noteReached();
@@ -145,8 +157,7 @@ public final class PeerAdmission implements PeerCheck {
     // Only a committed entry excludes a node, because an uncommitted one may be replaced.
     if (status.isRemoved(sender.id())
         && (sender.identity() == null || !sender.identity().hasReturnedAfter(status.members()))) {
-      return new PeerRefusal(
-          RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(sender.id(), status.members()));
+      return new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(sender.id()));
     }
     PeerRefusal refusal = duplicate(sender);
     if (refusal == null) {
@@ -180,11 +191,7 @@ public final class PeerAdmission implements PeerCheck {
     NodeId id = sender.id();
     NodeIdentity identity = sender.identity();
     if (identity == null) {
-      return status.members().hasOtherIncarnation(id, sender.incarnation())
-          ? new PeerRefusal(
-              RefusalKind.OTHER_HISTORY,
-              "its data directory is not the one of the member with its id")
-          : null;
+      return null;
     }
     if (identity.isRolledBack()) {
       return new PeerRefusal(RefusalKind.OUTDATED, rolledBack(id));
@@ -200,14 +207,11 @@ public final class PeerAdmission implements PeerCheck {
     if (!identity.mayRejoin()) {
       return new PeerRefusal(RefusalKind.LOST_DISK, MembershipChange.refusalAfterLostDisk(id));
     }
-    String condition =
-        status.members().identity().isFounded()
-            ? "the other members have a leader"
-            : "all members are upgraded";
     conflicts.report(
         id,
-        "node %s has lost its data directory, and can rejoin if %s; is its volume mounted?"
-            .formatted(id, condition),
+        ("node %s has lost its data directory, and can rejoin if the other members have a leader;"
+                + " is its volume mounted?")
+            .formatted(id),
         Conflicts.Shown.UNTIL_RESOLVED);
     return null;
   }

@@ -140,7 +140,7 @@ final class PeerResponses {
     if (member.process() == sender.process()) {
       return Uniqueness.UNIQUE;
     }
-    if (rival == null && sender.process() != 0) {
+    if (rival == null) {
       rivals.put(sender.process(), new Rival(sender, 0));
       if (rivals.size() > RIVALS_MAX) {
         rivals.pollFirstEntry();

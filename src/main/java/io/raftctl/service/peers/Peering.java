@@ -7,6 +7,7 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.service.Background;
@@ -35,7 +36,6 @@ public final class Peering implements PeerConnections.Observer {
   private final PeerSettings settings;
   private final Node local;
   private final long process;
-  private final int formats;
   private final Background background;
   private final NodeLog log;
   private final KnownMembers known;
@@ -55,18 +55,11 @@ public final class Peering implements PeerConnections.Observer {
   private final AtomicLong rejoins = new AtomicLong();
 
   /// @param process see [Greeting]
-  /// @param formats the newest version of the shared formats that this node understands
   public Peering(
-      PeerSettings settings,
-      Node local,
-      long process,
-      int formats,
-      Background background,
-      NodeLog log) {
+      PeerSettings settings, Node local, long process, Background background, NodeLog log) {
     this.settings = settings;
     this.local = local;
     this.process = process;
-    this.formats = formats;
     this.background = background;
     this.log = log;
     this.known = new KnownMembers(settings, local);
@@ -92,7 +85,7 @@ public final class Peering implements PeerConnections.Observer {
         settings.id(),
         known.own(),
         incarnation,
-        formats,
+        FormatVersion.NEWEST,
         process,
         local.identity());
   }
@@ -134,11 +127,13 @@ public final class Peering implements PeerConnections.Observer {
 
   @Override
   public void contacted(NodeId peer, @Nullable Response response) {
+    if (response != null && response.isBelowFloor()) {
+      refuseOldRelease(peer, response.address());
+      return;
+    }
     responses.put(peer, response);
     founding.contacted(peer, response);
-    if (response != null) {
-      lone.contacted(response);
-    } else if (peer.equals(local.status().leader())) {
+    if (response == null && peer.equals(local.status().leader())) {
       var _ = local.offer(new Input.Unreachable(peer));
     }
     if (response != null && response.refusal() != null) {
@@ -149,6 +144,14 @@ public final class Peering implements PeerConnections.Observer {
     } else if (responses.answering(peer) != null) {
       conflicts.resolved(peer);
     }
+  }
+
+  /// Nothing else in such an answer counts, so an old node cannot end this one.
+  private void refuseOldRelease(NodeId peer, Address address) {
+    Response refused = new Response(address, null, PeerAdmission.OLD_RELEASE);
+    responses.put(peer, refused);
+    founding.contacted(peer, refused);
+    conflicts.report(peer, "refused node '" + peer + "': ", PeerAdmission.OLD_RELEASE);
   }
 
   private void check(Registration registration) {

@@ -162,7 +162,7 @@ final class Registration {
           Conflicts.Shown.NEVER);
       return true;
     }
-    RefusalKind kind = problem.kind().orOfEarlierRelease(problem.message(), settings.id());
+    RefusalKind kind = problem.kind();
     NodeIdentity self = local.identity();
     if (kind == RefusalKind.LOST_DISK && self != null && self.mayRejoin()) {
       conflicts.report(

@@ -49,7 +49,7 @@ import java.util.function.Supplier;
 public final class StoreService {
   /// A read for the revision only. Each revision below 1 means the newest one. This one asks the
   /// leader for [ReplicatedStore#readAsOfNow], so that writes through other nodes seldom overtake a
-  /// new watch. A leader of release 0.2 takes it for a usual read.
+  /// new watch.
   private static final Request.Range NEWEST_REVISION =
       Request.Range.count(KeyRange.key(Bytes.wrap(new byte[1]))).at(Long.MIN_VALUE);
 

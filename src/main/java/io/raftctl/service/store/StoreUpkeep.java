@@ -1,7 +1,6 @@
 package io.raftctl.service.store;
 
 import io.raftctl.node.NodeStatus;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.service.Background;
 import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
@@ -57,7 +56,7 @@ public final class StoreUpkeep {
   void check() {
     NodeStatus status = store.status();
     KeySpace keys = store.keySpace();
-    if (keys == null || !status.leads() || status.members().formats() < FormatVersion.RELEASE_0_3) {
+    if (keys == null || !status.leads()) {
       return;
     }
     boolean isAtQuota = quotaPermille.getAsInt() >= 1000;

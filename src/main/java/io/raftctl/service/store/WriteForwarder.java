@@ -5,8 +5,8 @@ import io.raftctl.api.EtcdError;
 import io.raftctl.node.Answer;
 import io.raftctl.node.ForwardTag;
 import io.raftctl.node.ForwardedWrites;
-import io.raftctl.node.NodeStatus;
-import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.node.NodeRequest;
+import io.raftctl.raft.EntryId;
 import io.raftctl.service.Background;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.LeaderForwarder.Forwarding;
@@ -22,7 +22,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Forwards a write to the leader once. If the leader does not answer, this node takes the outcome
 /// from its own log ([ForwardedWrites]): the client gets the reply, or the write may be retried.
+///
+/// The log proves that a write is missing only once its term has ended. If only the connection has
+/// failed and the leader stays, the client learns at once that the outcome is unknown.
 final class WriteForwarder {
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
   private final CommandService commands;
   private final LeaderLink link;
   private final Background background;
@@ -40,13 +45,11 @@ final class WriteForwarder {
       Request request,
       Class<R> type,
       BiConsumer<Reply, CompletableFuture<R>> finish) {
-    NodeStatus now = commands.node().status();
-    // A write with an id is simply retried. A leader of an earlier release would ignore the tag.
-    if (to.caller().writeId() != null
-        || now.committedMembers().formats() < FormatVersion.RELEASE_0_7) {
+    // A write with an id is simply retried.
+    if (to.caller().writeId() != null) {
       return link.execute(to, request).thenApply(type::cast);
     }
-    ForwardTag tag = new ForwardTag(commands.newId().session(), now.term());
+    ForwardTag tag = new ForwardTag(commands.newId().session(), commands.node().status().term());
     Attempt<R> attempt = new Attempt<>(tag, to.caller().timeout(), finish);
     var tagged = new Forwarding(to.leader(), to.caller().withTag(tag), true, to.hasWaited());
     var _ = link.execute(tagged, request).thenApply(type::cast).whenComplete(attempt::answered);
@@ -56,11 +59,13 @@ final class WriteForwarder {
   private final class Attempt<R> {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final AtomicBoolean usesLog = new AtomicBoolean();
+    private final long term;
     private final ForwardedWrites.Write write;
     private final long deadlineNanos;
     private final BiConsumer<Reply, CompletableFuture<R>> finish;
 
     Attempt(ForwardTag tag, Duration timeout, BiConsumer<Reply, CompletableFuture<R>> finish) {
+      this.term = tag.term();
       this.write = commands.node().pending().forwarded().open(tag);
       this.deadlineNanos = background.nanos() + timeout.toNanos();
       this.finish = finish;
@@ -74,12 +79,36 @@ final class WriteForwarder {
         result.complete(reply);
       } else if (RequestException.unwrap(failure) instanceof RequestException problem
           && problem.code() == ErrorCode.INDETERMINATE) {
-        Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - background.nanos()));
-        background.brieflyAfter(left, () -> result.completeExceptionally(problem));
+        background.brieflyAfter(left(), () -> result.completeExceptionally(problem));
         useLog();
+        failIfLeaderStays(problem);
       } else {
         result.completeExceptionally(failure);
       }
+    }
+
+    private Duration left() {
+      return Duration.ofNanos(Math.max(0, deadlineNanos - background.nanos()));
+    }
+
+    /// A linearizable read shows whether the leader still leads, and applies the write here if it
+    /// is committed. A write that is still missing may arrive later, so it is not sent again.
+    private void failIfLeaderStays(RequestException unknown) {
+      if (result.isDone() || write.outcome().isDone()) {
+        return;
+      }
+      commands
+          .node()
+          .request(
+              new NodeRequest.Confirm(),
+              left(),
+              answer -> {
+                if (!(answer instanceof Answer.Done(EntryId applied, _))) {
+                  background.brieflyAfter(PAUSE, () -> failIfLeaderStays(unknown));
+                } else if (applied.term() <= term && !write.outcome().isDone()) {
+                  result.completeExceptionally(unknown);
+                }
+              });
     }
 
     private void useLog() {

@@ -2,8 +2,7 @@ package io.raftctl.statemachine.access;
 
 import java.util.Locale;
 
-/// A change of the [UserTable]. It is written only after all members understand
-/// [io.raftctl.raft.members.FormatVersion#RELEASE_0_3].
+/// A change of the [UserTable].
 ///
 /// @param name the user or the role that changes
 /// @param role the role that a user gets or loses

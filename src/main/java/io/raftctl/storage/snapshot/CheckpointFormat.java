@@ -28,8 +28,8 @@ import java.nio.ByteBuffer;
 /// | -2, -3 | the node skips the records between these two, which only the snapshot needs |
 /// | -4 | a part of the snapshot is missing, because a block of the history was corrupt |
 public final class CheckpointFormat {
-  /// The version of releases 0.5.0 and 0.6.0.
-  public static final int WITHOUT_BLOCKS = 2;
+  /// The version of releases 0.5.0 and 0.6.0, which is only read.
+  private static final int WITHOUT_BLOCKS = 2;
 
   public static final int VERSION = 3;
 

@@ -10,7 +10,6 @@ public final class CheckpointOutput extends OutputStream {
   private static final int NO_LITERAL = -1;
 
   private final SnapshotWriter writer;
-  private final int version;
   private ReferenceCodec references = new ReferenceCodec();
   private ByteBuffer records = ByteBuffer.allocate(4 << 10);
 
@@ -24,9 +23,8 @@ public final class CheckpointOutput extends OutputStream {
   private boolean isOnlyForNode;
   private boolean isSkipped;
 
-  public CheckpointOutput(SnapshotWriter writer, int version) {
+  public CheckpointOutput(SnapshotWriter writer) {
     this.writer = writer;
-    this.version = version;
   }
 
   @Override
@@ -60,12 +58,7 @@ public final class CheckpointOutput extends OutputStream {
       }
       endLiteral();
       reserve(Integer.BYTES + ReferenceCodec.BYTES_MAX);
-      var reference = new CheckpointFormat.Reference(place, from + done, count);
-      if (version == CheckpointFormat.WITHOUT_BLOCKS) {
-        ReferenceCodec.writeLong(reference, records);
-      } else {
-        references.writeShortest(reference, records);
-      }
+      references.write(new CheckpointFormat.Reference(place, from + done, count), records);
       done += count;
     }
   }

@@ -46,15 +46,14 @@ final class ReferenceCodec {
     };
   }
 
-  /// Writes the only form of version 2.
-  static void writeLong(Reference reference, ByteBuffer target) {
+  private static void writeLong(Reference reference, ByteBuffer target) {
     ValuePlace place = reference.place();
     target.putInt(LONG).putInt(place.file()).putInt(place.offset());
     target.putInt(place.length()).putInt(place.checksum());
     target.putInt(reference.from()).putInt(reference.count());
   }
 
-  void writeShortest(Reference reference, ByteBuffer target) {
+  void write(Reference reference, ByteBuffer target) {
     ValuePlace place = reference.place();
     int form = reference.count() > COUNT_MAX ? LONG : formOf(reference);
     int first = form << COUNT_BITS | reference.count();

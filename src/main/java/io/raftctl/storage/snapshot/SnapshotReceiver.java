@@ -119,8 +119,7 @@ public final class SnapshotReceiver {
   ///
   /// @param number the number of the value file, from [ValueFiles#nextNumber]
   /// @param checkpoint writes the loaded state, as for [SnapshotStore#saveCheckpoint]
-  public void publishAsValueFile(
-      int number, byte[] configuration, SnapshotStore.CheckpointBody checkpoint)
+  public void publishAsValueFile(int number, byte[] configuration, SnapshotStore.Body checkpoint)
       throws IOException {
     IncomingSnapshot received = current();
     Snapshot snapshot = received.snapshot();

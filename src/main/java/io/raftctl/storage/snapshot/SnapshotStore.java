@@ -70,12 +70,6 @@ public final class SnapshotStore {
     void write(SnapshotWriter writer) throws IOException;
   }
 
-  /// The content of a checkpoint.
-  ///
-  /// @param version of its [CheckpointFormat]
-  /// @param body writes the state to a [CheckpointOutput]
-  public record CheckpointBody(int version, Body body) {}
-
   /// Converts the content of a snapshot to an object. A loader must read the snapshot to its end.
   @FunctionalInterface
   public interface Loader<T> {
@@ -256,17 +250,17 @@ public final class SnapshotStore {
   }
 
   /// The same for a checkpoint, whose values must be synced.
-  public void saveCheckpoint(EntryId last, byte[] configuration, CheckpointBody body)
-      throws IOException {
+  ///
+  /// @param body writes the state to a [CheckpointOutput]
+  public void saveCheckpoint(EntryId last, byte[] configuration, Body body) throws IOException {
     Checkpoint written = writeCheckpoint(TEMPORARY, last, configuration, body);
     publish(TEMPORARY, Snapshot.unidentified(last), written);
   }
 
-  Checkpoint writeCheckpoint(
-      String temporary, EntryId last, byte[] configuration, CheckpointBody content)
+  Checkpoint writeCheckpoint(String temporary, EntryId last, byte[] configuration, Body body)
       throws IOException {
     SnapshotHeader header = new SnapshotHeader(last, cluster, configuration);
-    var _ = write(temporary, header, content.version, content.body);
+    var _ = write(temporary, header, CheckpointFormat.VERSION, body);
     return SnapshotFile.scan(disk, temporary);
   }
 

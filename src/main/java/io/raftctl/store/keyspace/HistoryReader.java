@@ -66,7 +66,7 @@ final class HistoryReader {
     return sorted;
   }
 
-  /// A checkpoint for release 0.6.0 may refer to small values. A block will have them instead.
+  /// A checkpoint of version 2 may refer to small values. A block will have them instead.
   private KeyValue inHeapIfSmall(KeyValue pair) {
     try {
       return blocks != null && pair.valueLength() <= blocks.options().layout().smallBytesMax()

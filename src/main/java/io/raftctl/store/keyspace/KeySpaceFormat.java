@@ -37,7 +37,7 @@ import org.pcollections.TreePSet;
 ///         compacted (8)  number of leases (8)  lease …, ids ascending
 ///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
 ///         alarm …, each as 1 (1 byte) and its member (8)
-///         2 (1 byte) if counters can expire; releases before 0.6.0 ignore it
+///         2 (1 byte) if counters can expire
 /// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
 /// chunk   revision at its beginning (8)  number of events (4)  event …
 /// event   flags (1 byte): 1 deletion, 2 first event of its revision, 4 attached to a lease

@@ -210,8 +210,7 @@ public sealed interface Request {
   /// ignored.
   record LeaseTimes(List<RemainingTime> leases) implements Request {}
 
-  /// Replaces the settings of the store. Only a leader writes this, once all members understand the
-  /// formats of release 0.3.0.
+  /// Replaces the settings of the store. Only a leader writes this.
   ///
   /// @param historyBytes the size beyond which the store drops its oldest history; 0 for the limits
   ///   of [io.raftctl.store.keyspace.KeyHistory]
@@ -220,7 +219,7 @@ public sealed interface Request {
     public static final Settings DEFAULT = new Settings(0, false);
   }
 
-  /// Raises or disarms an operator's alarm NOSPACE. It needs the formats of release 0.4.0.
+  /// Raises or disarms an operator's alarm NOSPACE.
   ///
   /// @param member etcd's id of the member that the alarm names
   record Alarm(long member, boolean isRaised) implements Request {}

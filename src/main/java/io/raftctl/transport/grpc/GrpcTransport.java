@@ -282,9 +282,12 @@ public final class GrpcTransport implements Transport, PeerConnections, AutoClos
   /// @param greeting that of the refusing node, if it has sent one
   void refused(NodeId peer, Address address, @Nullable Greeting greeting, Throwable refusal) {
     String reason = NodeRefusal.reason(Status.fromThrowable(refusal));
+    if (greeting == null && NodeRefusal.code(refusal).equals(PeerService.REFUSED)) {
+      observer.contacted(peer, Response.withoutGreeting(address));
+      return;
+    }
     if (NodeRefusal.is(refusal)) {
-      RefusalKind kind =
-          NodeRefusal.kind(refusal).orOfEarlierRelease(reason, sender.greeting.get().id());
+      RefusalKind kind = NodeRefusal.kind(refusal);
       var cause =
           reason.startsWith(PeerRefusal.OTHER_CERTIFICATE)
               ? LinkFailure.Cause.CERTIFICATE

@@ -32,6 +32,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.raft.members.SnapshotMembers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,6 +186,13 @@ final class MessageCodec {
             .addAllEntries(entries(message.entries()))
             .addAllLacking(ids(message.lacking()))
             .setFirstIndex(message.firstIndex());
+    if (message.lostMembers() instanceof SnapshotMembers(long index, var members)) {
+      byte[] data = ConfigurationFormat.encode(members);
+      wire.getLostMembersBuilder()
+          .setIndex(index)
+          .setConfiguration(UnsafeByteOperations.unsafeWrap(data))
+          .setChecksum(Entry.checksum(data));
+    }
     return message.snapshot() == null ? wire : wire.setSnapshot(name(message.snapshot()));
   }
 
@@ -357,7 +365,16 @@ final class MessageCodec {
         entriesOf(wire.getEntriesList()),
         idsOf(wire.getLackingList()),
         number(wire.getFirstIndex(), "index"),
-        wire.hasSnapshot() ? named(wire.getSnapshot()) : null);
+        wire.hasSnapshot() ? named(wire.getSnapshot()) : null,
+        wire.hasLostMembers() ? snapshotMembers(wire.getLostMembers()) : null);
+  }
+
+  private static SnapshotMembers snapshotMembers(io.raftctl.proto.v1.SnapshotMembers wire) {
+    byte[] data = wire.getConfiguration().toByteArray();
+    if (wire.getChecksum() != Entry.checksum(data)) {
+      throw new CorruptEntryException();
+    }
+    return new SnapshotMembers(number(wire.getIndex(), "index"), ConfigurationFormat.decode(data));
   }
 
   private static Message requestChunk(RequestChunk wire, NodeId from, NodeId to) {
@@ -382,7 +399,7 @@ final class MessageCodec {
     for (LogEntry entry : wire) {
       EntryId id = new EntryId(number(entry.getTerm(), "term"), number(entry.getIndex(), "index"));
       byte[] data = entry.getData().toByteArray();
-      if (entry.hasChecksum() && entry.getChecksum() != Entry.checksum(data)) {
+      if (entry.getChecksum() != Entry.checksum(data)) {
         throw new CorruptEntryException();
       }
       Entry.Kind kind = kind(entry.getKind());

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Receives messages from peers. It checks the sender and the receiver of a batch before it reads
 /// any message, so that no term of another cluster reaches this node.
 public final class PeerService extends PeerGrpc.PeerImplBase {
+  /// The code of its refusals.
+  static final String REFUSED = "refused";
 
   private static final int REASON_CHARS_MAX = 300;
 
@@ -118,15 +120,11 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         return;
       }
       Greeting self = own.get();
-      if (from.process()
-          != 0) { // An earlier release expects only the answers that it has asked for.
-        greet(self);
-      }
+      greet(self);
       PeerRefusal refusal = admission.refusal(from, batch.getTo(), caller);
       if (refusal == null) {
         accept(batch, from, self.id());
       } else if (refusal.kind() != RefusalKind.UNDECIDED) {
-        // A node of an earlier release ends after a single PERMISSION_DENIED.
         boolean isRemoved = refusal.kind() == RefusalKind.EXCLUDED;
         refuse(isRemoved ? Status.PERMISSION_DENIED : Status.FAILED_PRECONDITION, refusal);
       }
@@ -187,7 +185,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       traffic.refused().increment();
 
       Status explained = status.withDescription(refusal.why());
-      answers.onError(NodeRefusal.refusal(explained, "refused", "", refusal.kind()));
+      answers.onError(NodeRefusal.refusal(explained, REFUSED, "", refusal.kind()));
     }
 
     @Override

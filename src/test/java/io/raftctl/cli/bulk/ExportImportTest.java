@@ -120,6 +120,16 @@ class ExportImportTest {
     assertThat(stored()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void utf16WithoutItsMarkIsRefused(String encoding) throws IOException {
+    Files.write(folder.resolve("env"), "A=1".getBytes(encoding));
+
+    assertThat(run("import env --prefix " + prefix).err())
+        .contains("env, line 1: this is neither NAME=VALUE nor JSON");
+    assertThat(stored()).isEmpty();
+  }
+
   @Test
   void wrongBytesAndLargeValuesAreRefusedBeforeTheFirstWrite() throws IOException {
     Files.write(
@@ -128,7 +138,7 @@ class ExportImportTest {
     int bytesMax = CommandSize.DEFAULT_BYTES_MAX - 64 - prefix.length() - 1;
 
     assertThat(run("import latin --prefix " + prefix).err())
-        .contains("latin, line 501: the text is not UTF-8");
+        .contains("latin is not valid UTF-8 in line 501; ");
     assertThat(load("A=1\nB=" + "x".repeat(bytesMax + 1)).err())
         .contains("line 2: the key 'B' and its value");
     assertThat(stored()).isEmpty();

@@ -269,15 +269,6 @@ class ExplainCommandTest {
   }
 
   @Test
-  void earlierReleaseIsReported() throws IOException {
-    Run run = live("", new Reply.Json(404, "{\"code\":\"not-found\",\"message\":\"no route\"}"));
-
-    assertThat(run.err())
-        .contains("a node runs an earlier release, which does not send events; upgrade the nodes");
-    assertThat(run.code()).isEqualTo(ExitCode.UNAVAILABLE);
-  }
-
-  @Test
   void requestThatIsNotAppliedEndsAsInOutcome() throws IOException {
     Run run = live("request " + REQUEST, new Reply.Close());
 

@@ -419,17 +419,14 @@ class LessonsTest {
         .toList();
   }
 
-  /// Teachers keep files of answers. Two lessons changed before this rule, and the manual has their
-  /// earlier files.
+  /// Teachers keep files of answers.
   @ParameterizedTest
   @MethodSource("releasedAnswers")
   @LongRun
   void answersOfAReleaseStillSolveTheirLesson(String line) {
-    String[] parts = line.split(":? ", 3);
-    Path earlier = BASE.resolve("docs/examples/lessons-" + parts[0] + "/" + parts[1] + ".raft");
-    String lesson = Files.exists(earlier) ? earlier.toString() : parts[1];
+    String[] parts = line.split(": ", 2);
 
-    Run run = run(List.of(parts[2].split("; ")), "learn", lesson, "-o", "json");
+    Run run = run(List.of(parts[1].split("; ")), "learn", parts[0], "-o", "json");
 
     assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.DONE);
     assertThat(run.out()).contains("\"task\":\"solved\"").doesNotContain("\"right\":false");
@@ -438,7 +435,7 @@ class LessonsTest {
   @Test
   void eachLessonHasReleasedAnswers() throws IOException {
     assertThat(releasedAnswers())
-        .extracting(line -> line.split(":? ", 3)[1])
+        .extracting(line -> line.split(": ", 2)[0])
         .containsAll(Course.NAMES);
   }
 

@@ -157,7 +157,7 @@ class BreakCommandTest {
         CompletableFuture.supplyAsync(() -> in(folder, "keep-faults " + file.getParent()));
     Await.until("the keeper runs", () -> Files.readString(file).contains("keeper"));
 
-    Files.writeString(file, stopped); // As release 0.2.0 does.
+    Files.writeString(file, stopped);
 
     assertThat(keeper.get().code()).isEqualTo(ExitCode.DONE);
   }

@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
+import io.raftctl.system.file.MalformedTextException;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -46,9 +47,9 @@ class ClusterSessionTest {
   @ValueSource(strings = {"put a \u00ff\n", "put a \u00c3"})
   void inputThatIsNotUtf8IsWrongUsage(String bytes) {
     BufferedReader lines = TextInput.lines(new ByteArrayInputStream(bytes.getBytes(ISO_8859_1)));
-    assertThatExceptionOfType(ClusterException.class)
+    assertThatExceptionOfType(MalformedTextException.class)
         .isThrownBy(() -> ClusterSession.isToSave(lines))
-        .withMessage("standard input is not valid UTF-8")
-        .matches(e -> e.problem().code() == ErrorCode.USAGE);
+        .withMessage("standard input is not valid UTF-8 in line 1")
+        .matches(e -> FileErrors.problem(e).code() == ErrorCode.USAGE);
   }
 }

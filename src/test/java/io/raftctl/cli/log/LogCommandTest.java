@@ -20,7 +20,8 @@ public class LogCommandTest {
       """
       {"index":1,"term":1,"kind":"no-op"}
       {"index":2,"term":1,"kind":"command","requestId":"r-1","command":"put k v"}
-      {"index":3,"term":2,"kind":"command","requestId":"r-2","commandBase64":"/w=="}
+      {"index":3,"term":2,"kind":"command","requestId":"r-2","commandBase64":"/w==",\
+      "description":"\\"\\\\xff\\""}
       """;
 
   /// Followers learn the commit index a little later.

@@ -53,16 +53,21 @@ class StatusCommandTest {
             .formatted(formats, otherFormats));
   }
 
-  /// During an upgrade, a node of release 0.1.0 knows nothing about the formats of the others.
   @Test
   void nodesOfAnEarlierReleaseAreNamed() throws IOException {
-    try (ScriptedNode old = ScriptedNode.start(_ -> view("", ""));
-        ScriptedNode upgraded = ScriptedNode.start(_ -> view("\"formats\":0,", "\"formats\":3,"))) {
-      String both = old.endpoint() + "," + upgraded.endpoint();
-      assertThat(new Shell(Map.of()).run("status", "-e", both).out())
-          .contains("node 1 runs an earlier release; ");
-      assertThat(new Shell(Map.of()).run("status", "-e", old.endpoint().toString()).out())
-          .startsWith("cluster c, leader 1, term 3\n")
+    try (ScriptedNode node = ScriptedNode.start(_ -> view("\"formats\":8,", "\"formats\":9,"))) {
+      assertThat(new Shell(Map.of()).run("status", "-e", node.endpoint().toString()).out())
+          .contains("node 1 runs an earlier release; ")
+          .doesNotContain("is down");
+    }
+  }
+
+  @Test
+  void memberThatIsDownAndHoldsBackNewFormatsIsNamed() throws IOException {
+    String follower = "\"formats\":8,\"membersWithOldFormats\":[\"1\",\"3\"],";
+    try (ScriptedNode node = ScriptedNode.start(_ -> view("\"formats\":8,", follower))) {
+      assertThat(new Shell(Map.of()).run("status", "-e", node.endpoint().toString()).out())
+          .contains("\nnode 3 is down, so the cluster cannot use new formats; start or remove")
           .doesNotContain("earlier release");
     }
   }

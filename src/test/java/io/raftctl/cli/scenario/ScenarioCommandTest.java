@@ -266,7 +266,9 @@ class ScenarioCommandTest {
     Files.write(folder.resolve("odd.raft"), new byte[] {'p', 'u', 't', ' ', (byte) 0xff});
     Run run = shell().run("scenario", "run", "odd.raft");
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).startsWith("raftctl: odd.raft is not valid UTF-8; ").hasLineCount(1);
+    assertThat(run.err())
+        .startsWith("raftctl: odd.raft is not valid UTF-8 in line 1; ")
+        .hasLineCount(1);
   }
 
   @Test

@@ -88,7 +88,7 @@ class SimulateCommandTest {
   @LongRun
   void nemesisSetsTheFaults() {
     String partitions = trace("--seed", "7", "--nemesis", "partition");
-    String crashes = trace("--seed", "7", "--nemesis", "crash-storm");
+    String crashes = trace("--seed", "7", "--nemesis", "kill");
 
     assertThat(partitions).isNotEqualTo(crashes).isNotEqualTo(trace("--seed", "7"));
     assertThat(trace("--seed", "7", "--nemesis", "partition")).isEqualTo(partitions);

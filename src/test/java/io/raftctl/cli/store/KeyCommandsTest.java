@@ -328,7 +328,7 @@ class KeyCommandsTest {
     }
   }
 
-  /// The leader refuses all requests of the store until every member has its release.
+  /// A leader of 0.7.0 refuses all requests of the store while a member holds back their format.
   @Test
   void textIsReadDuringAnUpgrade() throws IOException {
     Reply refusal =
@@ -353,34 +353,6 @@ class KeyCommandsTest {
     try (ScriptedNode node = ScriptedNode.leader(_ -> new Reply.Json(200, locked))) {
       Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
       assertThat(shell.run(line.split(" "))).isEqualTo(no("cannot get 'k': ledger is locked"));
-    }
-  }
-
-  /// The error names all nodes that need the upgrade, not only the one that answered.
-  @Test
-  void allNodesOfAnEarlierReleaseAreNamed() throws IOException {
-    String cluster =
-        """
-        {"cluster":"c","leader":"1","term":3,"nodes":[
-        {"id":"1","role":"leader","formats":0,"reachable":true},
-        {"id":"2","role":"follower","formats":3,"reachable":true},
-        {"id":"3","role":"follower","formats":0,"reachable":true}]}\
-        """;
-    try (ScriptedNode node =
-        ScriptedNode.leader(
-            request ->
-                request.target().equals("GET /v1/cluster")
-                    ? new Reply.Json(200, cluster)
-                    : ScriptedNode.error(404, "not-found"))) {
-      Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
-      for (String line : List.of("put k v --if-absent", "lease ls", "history k", "token ls")) {
-        Run run = shell.run(line.split(" "));
-        assertThat(run.code()).as(line).isEqualTo(ExitCode.UNAVAILABLE);
-        assertThat(run.err())
-            .as(line)
-            .startsWith("raftctl: nodes 1, 3 run an earlier release, which ")
-            .endsWith("; upgrade the nodes\n");
-      }
     }
   }
 

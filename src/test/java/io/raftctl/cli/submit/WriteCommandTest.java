@@ -103,8 +103,8 @@ class WriteCommandTest {
             new Shell(new ByteArrayInputStream(bytes), Map.of(), Path.of("/")).run("put", "k", "-"))
         .isEqualTo(
             usage(
-                "standard input is not UTF-8 text; store other bytes with 'raftctl put K --file"
-                    + " FILE'"));
+                "standard input is not valid UTF-8 in line 1; store other bytes with 'raftctl put K"
+                    + " --file FILE'"));
   }
 
   private static Run usage(String message) {

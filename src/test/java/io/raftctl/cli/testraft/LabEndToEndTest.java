@@ -1,5 +1,6 @@
 package io.raftctl.cli.testraft;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -161,7 +162,8 @@ class LabEndToEndTest {
     write(
         "raft/raft.go",
         RAFT.replace("PREFIX", prefix).replace("SAVE", save).replace("// BUG", bug));
-    write("raft/persister.go", PERSISTER.replace("SAVE", save));
+    write("raft/persister.go", "\uFEFF// Zoë\n" + PERSISTER.replace("SAVE", save));
+    Files.write(folder.resolve("my lab/src/raft/._raft.go"), new byte[] {0, 5, (byte) 0xe9});
     write("raft/config.go", "package raft\nimport \"testing\"\nvar broken = testing.Missing\n");
     write("shared/format/format.go", "package format\nconst Separator = \"|\"\n");
   }
@@ -182,6 +184,17 @@ class LabEndToEndTest {
     try (Stream<Path> files = Files.walk(folder.resolve("my lab"))) {
       return files.sorted().toList();
     }
+  }
+
+  @Test
+  void sourceThatIsNotUtf8IsNamed() throws Exception {
+    writeLab("", "Save", "");
+    Files.write(folder.resolve("my lab/src/raft/notes.go"), "\n// Zoë\n".getBytes(ISO_8859_1));
+
+    ProcessRun run = run("-n 1");
+
+    run.assertExit(2);
+    assertThat(run.err()).contains("notes.go is not valid UTF-8 in line 2; ");
   }
 
   @ParameterizedTest

@@ -128,6 +128,8 @@ class TestRaftEndToEndTest {
             1,
             "line 3, which is not a JSON object"),
         Arguments.of(INIT + "echo '{}'; sleep 600", 1, "is not a message"),
+        Arguments.of("printf '\\357\\273\\277'; " + INIT + "echo '{}'; sleep 600", 1, "line 2, "),
+        Arguments.of(INIT + "printf '\\351\\n'; sleep 600", 1, "is not valid UTF-8 in line 2"),
         Arguments.of(INIT + "echo '{}{}'; sleep 600", 1, "from one thread at a time"),
         Arguments.of(
             INIT + "echo '{\"a\":" + "[".repeat(70) + "]".repeat(70) + "}'; sleep 600",

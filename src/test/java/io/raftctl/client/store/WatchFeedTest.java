@@ -116,7 +116,7 @@ class WatchFeedTest {
     }
   }
 
-  /// The first node is cut off, or its release sends no report after a compaction.
+  /// The first node is cut off, so it sends no report after a compaction.
   @Test
   @LongRun
   void compactionThatTheOldConnectionDoesNotReportEndsTheFeed() throws Exception {

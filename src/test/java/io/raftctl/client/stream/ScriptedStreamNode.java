@@ -44,7 +44,7 @@ public final class ScriptedStreamNode implements AutoCloseable {
     REFUSE,
     /// Denies the stream, with a semicolon in the hint.
     DENY_WITH_HINT,
-    /// Denies the stream as an earlier release does.
+    /// Denies the stream with the hint only in the description.
     DENY
   }
 

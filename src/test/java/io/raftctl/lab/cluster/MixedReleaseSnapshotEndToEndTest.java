@@ -19,9 +19,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// During an upgrade, a node that was down gets a snapshot with large values from a node of another
 /// release.
@@ -34,16 +33,14 @@ class MixedReleaseSnapshotEndToEndTest {
   @TempDir private Path folder;
   private final Set<String> upgraded = new HashSet<>();
 
-  @ParameterizedTest
-  @EnumSource(ReleasedJar.class)
-  void oldNodeInstallsTheSnapshotOfANewLeader(ReleasedJar release) throws Exception {
-    sendSnapshotToNode3(release.jar(), Set.of("1", "2"));
+  @Test
+  void oldNodeInstallsTheSnapshotOfANewLeader() {
+    sendSnapshotToNode3(ReleasedJar.path(), Set.of("1", "2"));
   }
 
-  @ParameterizedTest
-  @EnumSource(ReleasedJar.class)
-  void newNodeInstallsTheSnapshotOfAnOldLeader(ReleasedJar release) throws Exception {
-    sendSnapshotToNode3(release.jar(), Set.of("3"));
+  @Test
+  void newNodeInstallsTheSnapshotOfAnOldLeader() {
+    sendSnapshotToNode3(ReleasedJar.path(), Set.of("3"));
   }
 
   private NodeProgram program(Path oldJar) {

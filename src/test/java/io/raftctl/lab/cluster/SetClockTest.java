@@ -1,15 +1,12 @@
 package io.raftctl.lab.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
-import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,20 +95,6 @@ class SetClockTest {
     assertThat(registry.list())
         .extracting(ClusterDescription::state)
         .containsExactly(State.SUPERVISED);
-    assertThat(directory.path()).exists();
-  }
-
-  @Test
-  void nodesInAFileOfRelease010StillRun() throws Exception {
-    save(saved().replaceAll("\\w*[bB]ootStart", "unknown"));
-    setClock();
-
-    assertThat(registry.deleteAbandoned(folder)).isZero();
-    ClusterDescription found = registry.list().getFirst();
-    assertThat(found.nodes()).hasSize(2).allMatch(NodeDescription::running);
-    assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(() -> registry.delete(found))
-        .withMessage("the cluster demo is still running");
     assertThat(directory.path()).exists();
   }
 }

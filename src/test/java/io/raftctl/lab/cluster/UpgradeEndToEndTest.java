@@ -1,33 +1,42 @@
 package io.raftctl.lab.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.TokenList;
-import io.raftctl.api.status.Observation;
+import io.raftctl.cli.Shell;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.Ports;
+import io.raftctl.raft.Entry;
+import io.raftctl.raft.EntryId;
+import io.raftctl.raft.HardState;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.Requests;
-import io.raftctl.storage.ReserveFile;
+import io.raftctl.storage.DataDirectory;
+import io.raftctl.storage.FileDisk;
+import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.storage.values.ValueFiles;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.testing.Await;
@@ -42,26 +51,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nodes of an earlier release are upgraded one by one, while clients write. At the same time, each
+/// Nodes of the last release are upgraded one by one, while clients write. At the same time, each
 /// one takes the first step from plain text to TLS.
 @LongRun
 @Timeout(900)
 @EndToEnd
 class UpgradeEndToEndTest {
-  /// Releases before 0.5.0 keep it in the heap, so the upgrade moves it into a value file.
   private static final String LARGE_VALUE = "value".repeat(200);
 
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final List<String> ALL = List.of("1", "2", "3");
   private static final List<String> HOSTS = List.of(Ports.HOST);
+  private static final String HELD_BACK = "node 4 is down, so the cluster cannot use new formats";
   private static final String ALARM = "/v3/maintenance/alarm";
   private static final Map<String, String> RAISE = Map.of("action", "ACTIVATE", "alarm", "NOSPACE");
   private static final String TOKEN = Tokens.hash(Tokens.create());
@@ -70,16 +82,17 @@ class UpgradeEndToEndTest {
   @TempDir private Path folder;
   private final Set<String> upgraded = new TreeSet<>();
   private final CountedKey counted = new CountedKey("counted", Depth.count(50, 0));
-  private Path released;
   private Path certificates;
   private LocalCluster cluster;
+  private ClusterClient client;
 
-  private void start(ReleasedJar release) throws Exception {
-    released = release.jar();
+  private void start(ClusterPreparation preparation) throws Exception {
+    var _ = ReleasedJar.path(); // Skips the test before a process starts.
     certificates = folder.resolve("certs");
     CertificateAuthority.create(certificates)
         .issue("node", new CertifiedName(ALL, List.of(), HOSTS, Set.of()), Duration.ofDays(1));
-    cluster = JarNodeProgram.start(folder, 3, this::command, ClusterPreparation.NONE);
+    cluster = JarNodeProgram.start(folder, 3, this::command, preparation);
+    client = new ClusterClient(cluster.endpoints("the test"), WAIT, new ClientSession());
   }
 
   private List<String> command(
@@ -100,7 +113,7 @@ class UpgradeEndToEndTest {
               "--tls-cert=" + certificates.resolve("node.crt"),
               "--tls-key=" + certificates.resolve("node.key")));
     } else {
-      JarNodeProgram.replaceJar(words, released);
+      JarNodeProgram.replaceJar(words, ReleasedJar.path());
     }
     return words;
   }
@@ -113,93 +126,134 @@ class UpgradeEndToEndTest {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(ReleasedJar.class)
-  void clusterIsUpgradedNodeByNodeUnderWrites(ReleasedJar release) throws Exception {
-    start(release);
-    Endpoints endpoints = Endpoints.parse(String.join(",", cluster.endpoints()), "the test");
-    ClusterClient client = new ClusterClient(endpoints, WAIT, new ClientSession());
+  @Test
+  void clusterIsUpgradedAndRolledBackNodeByNodeUnderWrites() throws Exception {
+    start(ClusterPreparation.NONE);
     assertThat(client.submit("put old " + LARGE_VALUE)).isInstanceOf(Outcome.Done.class);
-    StoreClient store = new StoreClient(client);
-    Candidate holder =
-        release == ReleasedJar.RELEASE_0_1
-            ? null
-            : new Candidate("job", Bytes.EMPTY, Duration.ofMinutes(1), store);
-    try (StreamClient _ = counted.start(endpoints, WAIT)) {
+    List<NodeProcess> allButLast = cluster.nodes().subList(0, 2);
+    try (Candidate holder =
+            new Candidate("job", Bytes.EMPTY, Duration.ofMinutes(1), new StoreClient(client));
+        StreamClient _ = counted.start(cluster.endpoints("the test"), WAIT)) {
       awaitWrites();
-      for (NodeProcess node : cluster.nodes()) {
-        cluster.stop(node);
-        upgraded.add(node.id());
-        cluster.start(node);
-        awaitWrites();
-        if (release != ReleasedJar.RELEASE_0_1) {
-          putAtEachNode();
-        }
-        if (release == ReleasedJar.RELEASE_0_1 && upgraded.size() < cluster.nodes().size()) {
-          ClusterClient hasty =
-              new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
-          assertThatThrownBy(() -> new AdminClient(hasty).createToken(TOKEN, READER, null))
-              .as("a token while old nodes run")
-              .hasMessageContaining("earlier release");
-        }
-        if (release == ReleasedJar.RELEASE_0_2 && upgraded.size() == 1) {
-          // The nodes of 0.2.0 could not read the entry, and would admit everybody.
-          assertThatThrownBy(() -> post(node, "/v3/auth/role/add", Map.of("name", "app")))
-              .hasMessageContaining("not capable");
-        }
-        if (release == ReleasedJar.RELEASE_0_3 && upgraded.size() == 2) {
-          assertThatThrownBy(() -> post(node, ALARM, RAISE)).hasMessageContaining("not capable");
-        }
-      }
+      allButLast.forEach(node -> restartUnderWrites(node, true));
+      lead(allButLast.getFirst());
+      allButLast.forEach(node -> restartUnderWrites(node, false));
+      cluster.nodes().forEach(node -> restartUnderWrites(node, true));
       counted.stop();
+      assertThat(holder.awaitVictory(WAIT)).as("the lock has its key and its lease").isTrue();
     }
-    Observation view = cluster.await(seen -> seen.converged(cluster.ids()), WAIT);
-    assertThat(view.converged(cluster.ids())).isTrue();
+
+    awaitConvergence();
     counted.requireAcknowledged(cluster.nodes(), client);
     assertThat(client.read("get old").reply()).isEqualTo(LARGE_VALUE);
-    if (holder != null) {
-      try (holder) {
-        assertThat(holder.awaitVictory(WAIT)).as("the lock has its key and its lease").isTrue();
+    requireNewestFormats();
+  }
+
+  /// The last release keeps the formats of an old log while a member is down. So it is the first
+  /// leader of this release that raises them.
+  @ParameterizedTest
+  @ValueSource(ints = {FormatVersion.FIRST, FormatVersion.RELEASE_0_2})
+  void oldLogIsUpgradedThroughTheLastReleaseWhileAMemberIsDown(int formats) throws Exception {
+    start(description -> writeOldLogs(description, formats));
+    NodeProcess first = cluster.nodes().getFirst();
+    NodeProcess last = cluster.nodes().getLast();
+    lead(first);
+    restart(last, true);
+    assertThat(client.submit("put old " + LARGE_VALUE)).isInstanceOf(Outcome.Done.class);
+    awaitConvergence();
+    Await.until("status names node 4", () -> status(last).contains(HELD_BACK));
+    assertThat(new AdminClient(client).storeSnapshot(last.id())).isPositive();
+
+    restart(last, false);
+    lead(last);
+    assertThat(client.read("get old").reply()).as("after a rollback").isEqualTo(LARGE_VALUE);
+    restart(last, true);
+    lead(last);
+
+    requireNewestFormats();
+    assertThat(status(last)).doesNotContain(HELD_BACK);
+    lead(first);
+    assertThat(client.read("get old").reply()).isEqualTo(LARGE_VALUE);
+  }
+
+  @Test
+  void oldLogIsUpgradedAfterAStopOfAllNodesWhileAMemberIsDown() throws Exception {
+    upgraded.addAll(ALL);
+    start(description -> writeOldLogs(description, FormatVersion.FIRST));
+
+    requireNewestFormats();
+  }
+
+  /// Gives each node a log in old formats. Its members include the learner 4, which is down.
+  private static void writeOldLogs(ClusterDescription description, int formats) {
+    SortedMap<NodeId, String> addresses = new TreeMap<>();
+    description.nodes().forEach(node -> addresses.put(new NodeId(node.id()), node.address()));
+    SortedSet<NodeId> voters = new TreeSet<>(addresses.keySet());
+    NodeId down = new NodeId("4");
+    addresses.put(down, Ports.HOST + ":" + (description.nodes().getLast().port() + 1));
+    SortedMap<NodeId, Long> incarnations = new TreeMap<>();
+    addresses.keySet().forEach(id -> incarnations.put(id, Long.valueOf(id.value())));
+    Configuration members =
+        new MembershipChange(voters, new TreeSet<>(Set.of(down)), new TreeSet<>(), addresses)
+            .from(Configuration.of(voters))
+            .recording(incarnations)
+            .withFormats(formats);
+    Entry entry =
+        new Entry(new EntryId(1, 1), Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(members));
+    LogOptions options = new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
+    for (NodeDescription node : description.nodes()) {
+      NodeId id = new NodeId(node.id());
+      try (FileDisk disk = FileDisk.open(node.data());
+          SegmentedLog log =
+              DataDirectory.open(
+                  disk, description.cluster(), id, Long.parseLong(node.id()), options)) {
+        log.write(new HardState(1, null), List.of(entry));
+        log.sync();
       }
     }
-
-    // The cluster writes the newest formats now.
-    assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
-    NodeProcess last = cluster.nodes().getLast();
-    Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
-
-    if (release.hasNewestFormats()) {
-      assertThat(startsWithOldRelease(last)).as("the old release opens the log").isTrue();
-      Await.until("the old node catches up", () -> cluster.observe().converged(cluster.ids()));
-    } else {
-      Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
-      assertThat(Files.readString(last.log())).contains("upgrade this node");
-    }
   }
 
-  @Test
-  void memberThatHasLostItsDiskUnderRelease05RejoinsAfterTheUpgrade() throws Exception {
-    start(ReleasedJar.RELEASE_0_5);
+  private void requireNewestFormats() {
     putAtEachNode();
-    for (NodeProcess node : cluster.nodes()) {
-      cluster.stop(node);
-    }
-    NodeProcess lost = cluster.nodes().getLast();
-    ClusterDirectory.deleteTree(lost.description().data());
-    upgraded.addAll(ALL);
+    NodeProcess last = cluster.nodes().getLast();
+    assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
+    Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
+  }
 
-    for (NodeProcess node : cluster.nodes()) {
-      cluster.start(node);
+  private void restart(NodeProcess node, boolean isUpgraded) {
+    cluster.stop(node);
+    if (isUpgraded) {
+      upgraded.add(node.id());
+    } else {
+      upgraded.remove(node.id());
     }
+    cluster.start(node);
+  }
 
+  private void restartUnderWrites(NodeProcess node, boolean isUpgraded) {
+    restart(node, isUpgraded);
+    awaitWrites();
+    putAtEachNode();
+  }
+
+  private void lead(NodeProcess node) {
+    AdminClient admin = new AdminClient(client);
     Await.until(
-        "the node votes again", () -> Files.readString(lost.log()).contains("is a voter again"));
+        "node " + node.id() + " leads", () -> node.id().equals(admin.transfer(node.id()).leader()));
+  }
+
+  private void awaitConvergence() {
+    Await.until("all nodes have the same log", () -> cluster.observe().converged(cluster.ids()));
+  }
+
+  private static String status(NodeProcess node) {
+    return new Shell(Map.of()).run("status", "-e", node.address()).out();
   }
 
   @Test
-  void lostValuesAreRepairedFromNodesOfRelease05() throws Exception {
+  void lostValuesAreRepairedFromNodesOfTheLastRelease() throws Exception {
     upgraded.add("3");
-    start(ReleasedJar.RELEASE_0_5);
+    start(ClusterPreparation.NONE);
     putAtEachNode();
     NodeProcess node = cluster.nodes().getLast();
     Path data = node.description().data();
@@ -210,7 +264,6 @@ class UpgradeEndToEndTest {
     }
     var _ = post(node, "/v3/maintenance/defragment", Map.of());
     Await.until("the log lacks the value", () -> !Files.exists(data.resolve("log-00000001")));
-    Await.until("the node has a reserve", () -> Files.exists(data.resolve(ReserveFile.NAME)));
     cluster.stop(node);
     Files.delete(data.resolve(ValueFiles.name(1)));
 
@@ -226,7 +279,6 @@ class UpgradeEndToEndTest {
                 .getObject(0)
                 .getString("value"))
         .isEqualTo("1000".repeat(200_000));
-    assertThat(startsWithOldRelease(node)).as("the old release accepts the reserve").isTrue();
   }
 
   /// Old nodes forward to a new leader, or new nodes to an old one. The second put travels in a
@@ -246,17 +298,6 @@ class UpgradeEndToEndTest {
       assertThat(e.problem().code())
           .as(e.getMessage())
           .isIn(ErrorCode.UNAVAILABLE, ErrorCode.INDETERMINATE);
-      return false;
-    }
-  }
-
-  private boolean startsWithOldRelease(NodeProcess node) {
-    cluster.stop(node);
-    upgraded.remove(node.id());
-    try {
-      cluster.start(node);
-      return true;
-    } catch (ClusterException refused) {
       return false;
     }
   }

@@ -137,20 +137,6 @@ class PaperBrowserTest {
   }
 
   @Test
-  void messagesOfOlderNodesAreShownWithoutTheirMissingFields() {
-    browser.run(
-        """
-        run = new Run();
-        for (const {previous, commit, conflict, now, ...event} of data.events)
-          run.add({...event, ...(now && {now: {...now, peers: []}})});
-        """);
-    browser.press("M");
-
-    assertThat(card("prevLogIndex = 3, prevLogTerm = not recorded"))
-        .contains("it lacks the leader’s entry 3");
-  }
-
-  @Test
   void chosenLeaderMarksItsIndexesOnTheLogs() {
     browser.press("3");
 

@@ -2,13 +2,15 @@ package io.raftctl.lab.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.lab.script.Interpreter.Result;
+import io.raftctl.system.file.MalformedTextException;
+import io.raftctl.system.file.TextReader;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PipedReader;
 import java.io.PipedWriter;
 import java.io.PrintStream;
@@ -156,16 +158,14 @@ class ScriptRunnerTest {
   @Test
   void invalidTextEndsTheScript() throws Exception {
     byte[] bytes = {'o', 'n', 'e', '\n', (byte) 0xff, '\n'};
-    for (String name : new String[] {"", "a.script"}) {
-      BufferedReader script =
-          new BufferedReader(
-              new InputStreamReader(new ByteArrayInputStream(bytes), UTF_8.newDecoder()));
-      assertThat(runner().run(script, name)).isEqualTo(2);
-    }
-    assertThat(err.toString(UTF_8).lines())
-        .satisfiesExactly(
-            line -> assertThat(line).startsWith("raftctl: standard input is not valid UTF-8"),
-            line -> assertThat(line).startsWith("raftctl: a.script is not valid UTF-8"));
+    BufferedReader script =
+        new BufferedReader(new TextReader(new ByteArrayInputStream(bytes), "a.script"));
+    ScriptRunner runner = runner();
+
+    assertThatExceptionOfType(MalformedTextException.class)
+        .isThrownBy(() -> runner.run(script, "a.script"))
+        .withMessage("a.script is not valid UTF-8 in line 2");
+    assertThat(runner.hasRun()).isTrue();
   }
 
   private int run(String script, String name) throws IOException {

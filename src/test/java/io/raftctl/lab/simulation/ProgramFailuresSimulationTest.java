@@ -117,7 +117,10 @@ class ProgramFailuresSimulationTest {
 
     assertThat(increment()).isEqualTo("2");
     assertThat(world.leader()).get().isNotEqualTo(leader);
-    assertThat(node(leader).obstacle().orElseThrow().duty()).isEqualTo(Duty.RUN_PROGRAM);
+    assertThat(node(leader).duties().reports())
+        .filteredOn(it -> it.endsReadiness(true))
+        .extracting(DutyReport::duty)
+        .containsExactly(Duty.RUN_PROGRAM);
 
     program(leader).repair();
     assertThat(world.passUntil(() -> failingDuties(leader).isEmpty(), 30 * SECOND)).isTrue();

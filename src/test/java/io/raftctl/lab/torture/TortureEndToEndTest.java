@@ -228,7 +228,7 @@ class TortureEndToEndTest {
   @Test
   @LongRun
   void unexpectedEndOfANodeFailsTheRun() throws Exception {
-    Process torture = start("torture", "--nemesis", "block", "-n", "3", "--seed", "5");
+    Process torture = start("torture", "--nemesis", "partition", "-n", "3", "--seed", "5");
     try {
       awaitRound();
       NodeProcesses.signal(nodes(torture).getFirst().pid(), "KILL");

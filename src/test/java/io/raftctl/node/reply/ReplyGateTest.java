@@ -46,7 +46,7 @@ class ReplyGateTest {
     /// Lets time pass and reads the entries committed by then.
     private void turn(long led, long ticks) {
       tick += ticks;
-      watch.turn(led, true, tick, List.copyOf(log.subList(read, log.size())));
+      watch.turn(led, tick, List.copyOf(log.subList(read, log.size())));
       read = log.size();
     }
 
@@ -327,17 +327,6 @@ class ReplyGateTest {
                       return FIVE;
                     }))
         .isInstanceOf(ReplyGate.UnsettledException.class);
-  }
-
-  @Test
-  void leaderProposesNoMarksWhileAMemberDoesNotKnowThem() {
-    ReplyGate watch = new ReplyGate(100, () -> {});
-    for (int tick = 1; tick < 1000; tick++) {
-      watch.turn(1, false, tick, List.of());
-      assertThat(watch.due()).isNull();
-    }
-    watch.turn(1, true, 1000, List.of());
-    assertThat(watch.due()).isNotNull();
   }
 
   @Test

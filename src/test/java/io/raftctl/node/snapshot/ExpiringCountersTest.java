@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// The meaning of `incr` changes at the entry from which all members know the new one.
 class ExpiringCountersTest {
-  private final ValueNode node = ValueNode.fresh(FormatVersion.RELEASE_0_5, ValueNode.OPTIONS);
+  private final ValueNode node = ValueNode.fresh(FormatVersion.RELEASE_0_3, ValueNode.OPTIONS);
 
   private static long leaseAfterIncrement(ValueNode node) {
     node.apply(new Request.LeaseGrant(7, 60));
@@ -46,7 +46,7 @@ class ExpiringCountersTest {
   @Test
   void restoredClusterWithOlderMembersUsesTheOldMeaning() {
     node.allow(FormatVersion.RELEASE_0_6);
-    node.allow(FormatVersion.RELEASE_0_5);
+    node.allow(FormatVersion.RELEASE_0_3);
 
     assertThat(leaseAfterIncrement(node)).isZero();
   }

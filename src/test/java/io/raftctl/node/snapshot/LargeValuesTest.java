@@ -154,21 +154,18 @@ class LargeValuesTest {
   }
 
   @Test
-  void snapshotsContainTheValuesUntilAllMembersUnderstandCheckpoints() throws IOException {
-    ValueNode mixed = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
-    fill(mixed, 20, 100);
-    mixed.snapshot();
-    byte[] state = mixed.state();
-    mixed.files("values-").forEach(mixed.disk::lose);
+  void snapshotWithItsValuesIsReplacedByACheckpoint() throws IOException {
+    ValueNode old = ValueNode.fresh(FormatVersion.RELEASE_0_3, ValueNode.ALL_IN_HEAP);
+    fill(old, 20, 100);
+    old.snapshot();
+    assertThat(SnapshotFile.isCheckpoint(old.disk, old.files("snapshot-").getLast())).isFalse();
+    byte[] state = old.state();
 
-    ValueNode upgraded = restarted(mixed);
+    ValueNode upgraded = restarted(old);
     upgraded.pass();
-    assertThat(upgraded.state()).isEqualTo(state);
-    assertThat(SnapshotFile.isCheckpoint(mixed.disk, mixed.files("snapshot-").getLast())).isFalse();
 
-    upgraded.allow(FormatVersion.RELEASE_0_5);
-    upgraded.pass();
-    assertThat(SnapshotFile.isCheckpoint(mixed.disk, mixed.files("snapshot-").getLast())).isTrue();
+    assertThat(SnapshotFile.isCheckpoint(old.disk, old.files("snapshot-").getLast())).isTrue();
+    assertThat(restarted(upgraded).state()).isEqualTo(state);
   }
 
   /// The values are longer and shorter than a chunk, and lie across the ends of chunks.
@@ -189,7 +186,7 @@ class LargeValuesTest {
 
   @Test
   void checkpointIsSentAsTheSnapshotOfANodeWithoutValueFiles() {
-    ValueNode inHeap = ValueNode.fresh(FormatVersion.NEWEST, new ValueOptions(1 << 30, 1, 0, 0));
+    ValueNode inHeap = ValueNode.fresh(FormatVersion.NEWEST, ValueNode.ALL_IN_HEAP);
     RandomGenerator random = new SplittableRandom(2);
     for (int put = 0; put < 40; put++) {
       byte[] value = new byte[random.nextInt(1 << random.nextInt(2, 21))];
@@ -227,19 +224,28 @@ class LargeValuesTest {
     assertThat(restarted(follower).state()).isEqualTo(node.state());
   }
 
+  /// A leader of 0.7.0 keeps the first formats while a member is down.
   @Test
-  void receivedValuesAreCopiedUntilAllMembersUnderstandCheckpoints() {
-    ValueNode leader = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
-    fill(leader, 50, 100);
+  void storeWithoutRevisionsSurvivesACheckpointAndATransfer() throws IOException {
+    ValueNode leader = ValueNode.fresh(FormatVersion.FIRST, ValueNode.OPTIONS);
+    for (int key = 0; key < 50; key++) {
+      leader.applyText("put k" + key + " " + String.valueOf(key).repeat(VALUE_BYTES));
+    }
     leader.snapshot();
-    ValueNode follower = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
+    byte[] state = leader.state();
+    ValueNode follower = ValueNode.fresh(FormatVersion.FIRST, ValueNode.OPTIONS);
 
     follower.receive(leader.send(1_000));
     follower.pass();
 
-    assertThat(follower.newest()).isEqualTo(leader.newest());
-    assertThat(follower.valueBytes()).isEqualTo(50L * VALUE_BYTES);
-    assertThat(restarted(follower).state()).isEqualTo(leader.state());
+    for (ValueNode holder : List.of(leader, follower)) {
+      assertThat(SnapshotFile.isCheckpoint(holder.disk, holder.files("snapshot-").getLast()))
+          .isTrue();
+      ValueNode again = restarted(holder);
+      assertThat(again.space().hasRevisions()).isFalse();
+      assertThat(again.get("k7").value()).isEqualTo(Bytes.of("7".repeat(VALUE_BYTES)));
+      assertThat(again.state()).isEqualTo(state);
+    }
   }
 
   @Test

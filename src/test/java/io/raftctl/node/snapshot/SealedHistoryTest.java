@@ -10,7 +10,6 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.UnreadableValueException;
 import io.raftctl.storage.offline.Survivor;
-import io.raftctl.storage.snapshot.CheckpointFormat;
 import io.raftctl.store.history.BlockCopy;
 import io.raftctl.store.history.HistoryBlock;
 import io.raftctl.store.keyspace.KeySpace;
@@ -22,7 +21,6 @@ import io.raftctl.store.request.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -204,26 +202,6 @@ class SealedHistoryTest {
     assertThat(peer.state()).isEqualTo(node.state());
     peer.disk.crash();
     assertThat(new ValueNode(peer.disk, ValueNode.OPTIONS).state()).isEqualTo(node.state());
-  }
-
-  @Test
-  void checkpointHasTheEventsUntilAllMembersKnowBlocks() {
-    node = ValueNode.fresh(FormatVersion.RELEASE_0_6, ValueNode.OPTIONS);
-    putMixed();
-    node.snapshot();
-    byte[] before = node.state();
-    assertThat(ByteBuffer.wrap(checkpoint()).getInt(Long.BYTES))
-        .isEqualTo(CheckpointFormat.WITHOUT_BLOCKS);
-
-    node = restarted();
-
-    assertThat(node.space().blocks()).isNotEmpty();
-    assertThat(node.state()).isEqualTo(before);
-    node.allow(FormatVersion.RELEASE_0_7);
-    node.pass();
-    assertThat(ByteBuffer.wrap(checkpoint()).getInt(Long.BYTES))
-        .isEqualTo(CheckpointFormat.VERSION);
-    assertThat(restarted().state()).isEqualTo(before);
   }
 
   @Test

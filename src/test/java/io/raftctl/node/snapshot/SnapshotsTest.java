@@ -212,7 +212,7 @@ class SnapshotsTest {
     node.receive(snapshot, bytes);
     assertThat(node.spares()).isEmpty();
     node.receive(snapshot, bytes);
-    assertThat(node.store.snapshots()).containsExactly(snapshot);
+    assertThat(node.store.snapshots()).extracting(Snapshot::last).containsExactly(snapshot.last());
   }
 
   @Test

@@ -42,17 +42,13 @@ class ValueCrashTest {
     return leader.send(600);
   }
 
-  /// It begins with the formats of release 0.4.0, so that it includes their migration.
   private void script(ValueNode node, boolean records) throws IOException {
-    node.allow(FormatVersion.RELEASE_0_4);
+    node.allow(FormatVersion.NEWEST);
     for (int round = 0; round < 5; round++) {
       for (int put = 0; put < 12; put++) {
         node.put("key " + (round == 0 ? put : put % 4 * 3), 100 + 12 * round + put);
       }
       node.compact();
-      if (round == 1) {
-        node.allow(FormatVersion.NEWEST);
-      }
       if (records) {
         states.put(node.index(), node.state());
       }

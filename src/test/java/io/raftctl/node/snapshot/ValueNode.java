@@ -53,6 +53,8 @@ import java.util.concurrent.CompletableFuture;
 final class ValueNode {
   static final ValueOptions OPTIONS = new ValueOptions(8, 1_000, 2_000, Long.MAX_VALUE);
 
+  static final ValueOptions ALL_IN_HEAP = new ValueOptions(1 << 30, 1, 0, 0);
+
   /// Two reasons to discard the state before a received snapshot is loaded.
   static final ValueOptions SMALL_HEAP = new ValueOptions(8, 1_000, 2_000, 0);
 
@@ -142,6 +144,12 @@ final class ValueNode {
     while (applier.isWaiting() && work()) {
       applier.apply(List.of());
     }
+  }
+
+  void applyText(String text) {
+    var command = new SessionCommand.Plain(new RequestId(1, index() + 1), text.getBytes(UTF_8));
+    commit(Entry.Kind.COMMAND, CommandEnvelope.encode(command));
+    pass();
   }
 
   /// Takes one turn with a committed request, and runs no background work.

@@ -223,22 +223,18 @@ class ValueSpaceTest {
     node.compact();
   }
 
-  /// A restored node has its values twice, until the members have agreed on checkpoints.
+  /// A restored node has its values twice, until its first checkpoint.
   @Test
-  void snapshotThatDoesNotFitDoesNotDelayTheFirstCheckpoint() {
-    ValueNode source = ValueNode.fresh(FormatVersion.RELEASE_0_4, ValueNode.OPTIONS);
+  void firstCheckpointNeedsNoSpaceForTheValues() {
+    ValueNode source = ValueNode.fresh(FormatVersion.NEWEST, ValueNode.ALL_IN_HEAP);
     IntStream.range(0, KEYS).forEach(key -> source.put("k" + key, 1000 + key));
     source.snapshot();
     source.disk.crash();
     ValueNode restored = new ValueNode(source.disk, ValueNode.OPTIONS);
     restored.disk.limit(restored.disk.used() + (long) KEYS * VALUE_BYTES / 2);
     restored.put("new", 1);
-    restored.snapshot();
-    restored.pass();
-    restored.pass();
-    assertThat(restored.lines).last().asString().contains("cannot write the snapshot");
 
-    restored.allow(FormatVersion.NEWEST);
+    restored.snapshot();
     restored.pass();
 
     assertThat(restored.newest().last().index()).isEqualTo(restored.index());

@@ -325,8 +325,12 @@ public final class CoreCluster {
 
   /// Crashes a node, and starts it again with a release that understands the newest formats.
   public void upgrade(int node) {
+    upgrade(node, FormatVersion.NEWEST);
+  }
+
+  public void upgrade(int node, int formats) {
     crash(node);
-    at(node, core -> core.upgrade(FormatVersion.NEWEST));
+    at(node, core -> core.upgrade(formats));
   }
 
   /// Messages on the way, oldest first.

@@ -179,11 +179,11 @@ class ConfigurationTest {
     }
 
     @Test
-    void leavingMemberIsRemovedForGood() {
+    void removedMemberCannotReturnAsAVoter() {
       Configuration two = change(nodes(1, 2)).from(THREE);
       assertThat(two.removed()).isEqualTo(nodes(3));
       assertThatThrownBy(() -> change(nodes(1, 2, 3)).from(two))
-          .hasMessage("node 3 was removed, and its id cannot be used again; take a new one");
+          .hasMessage("node 3 was removed; add it as a learner first");
       Configuration joint = change(nodes(4, 5)).from(two);
       assertThat(joint.removed()).isEqualTo(nodes(3));
       assertThat(joint.afterJoint().removed()).isEqualTo(nodes(1, 2, 3));

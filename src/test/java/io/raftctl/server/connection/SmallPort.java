@@ -260,7 +260,7 @@ final class SmallPort implements AutoCloseable {
                       }
                     }));
         case "/length" -> done.accept(RouteResponse.json(200, "" + request.body().length));
-        case "/wait" -> request.onDisconnect().accept(() -> {});
+        case "/wait" -> request.onDisconnect().watch(() -> {}, false);
         default -> done.accept(RouteResponse.json(200, "{}"));
       }
     }

@@ -26,6 +26,7 @@ import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.access.TestUsers;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
@@ -215,8 +216,15 @@ class AuthStreamsTest {
   @Test
   void withoutTlsAStrangerIsTakenForTheNodeThatItNames() throws Exception {
     var stream = PeerGrpc.newBlockingV2Stub(as(0)).deliver();
-    stream.write(PeerBatch.newBuilder().setCluster("test").setFrom("9").setTo("1").build());
+    stream.write(
+        PeerBatch.newBuilder()
+            .setCluster("test")
+            .setFrom("9")
+            .setTo("1")
+            .setFormats(FormatVersion.NEWEST)
+            .build());
 
+    assertThat(stream.read().hasReceiver()).isTrue();
     assertThatThrownBy(stream::read).hasMessageContaining("node 9 is not a member");
   }
 

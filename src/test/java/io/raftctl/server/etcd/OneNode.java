@@ -12,10 +12,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeServices;
+import io.raftctl.server.VirtualThreads;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.TestAccess;
 import io.raftctl.service.admin.FaultControl;
@@ -95,10 +95,10 @@ public final class OneNode implements AutoCloseable {
                 new PeerSettings("test", SELF, members, List.of(), false),
                 node,
                 1,
-                FormatVersion.NEWEST,
                 new PeeredNode("test", "1", List.of()),
                 _ -> {}),
             io,
+            new VirtualThreads(node, io),
             _ -> {});
     grpc = services.grpc(TestAccess.of(node, false), null);
     server =

@@ -271,7 +271,7 @@ class OneNodeTest {
         client,
         Map.of(),
         body.getBytes(UTF_8),
-        _ -> {},
+        (_, _) -> {},
         RequestMemory.UNLIMITED,
         Cancellation.NEVER);
   }
@@ -303,7 +303,7 @@ class OneNodeTest {
             plain.client(),
             Map.of("Grpc-Metadata-Hasleader", "true"),
             plain.body(),
-            _ -> {},
+            (_, _) -> {},
             plain.memory(),
             plain.cancellation());
 

@@ -17,7 +17,6 @@ import io.raftctl.proto.etcd.LeaseKeepAliveRequest;
 import io.raftctl.proto.etcd.LeaseKeepAliveResponse;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.raft.NodeId;
 import io.raftctl.server.EchoNode;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
@@ -25,7 +24,6 @@ import io.raftctl.store.request.Request;
 import io.raftctl.store.request.RequestFormat;
 import io.raftctl.testing.Await;
 import java.util.List;
-import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,14 +57,6 @@ class RefusedCallsTest {
             StatusRuntimeException.class, () -> KVGrpc.newBlockingStub(channel).put(put));
     assertThat(refusal.getStatus().getCode()).isEqualTo(code);
     assertThat(refusal.getStatus().getDescription()).isEqualTo(text);
-  }
-
-  @Test
-  void nodesOfAnOlderReleaseAreNamed() {
-    node.membersWithOldFormats = new TreeSet<>(List.of(new NodeId("2"), new NodeId("3")));
-    assertRefused(
-        Status.Code.UNAVAILABLE,
-        "etcdserver: not capable: nodes [2, 3] run an earlier release of raftctl; upgrade them");
   }
 
   @Test

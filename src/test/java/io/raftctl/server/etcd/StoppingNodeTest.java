@@ -1,10 +1,12 @@
 package io.raftctl.server.etcd;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
@@ -20,6 +22,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,9 +57,16 @@ class StoppingNodeTest {
         HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       // One of the three is the leader when it stops.
       for (int node = 0; node < 3; node++) {
+        Address address = nodes.address(node);
         List<Future<?>> writers = new ArrayList<>();
         for (int number = 0; number < WRITERS; number++) {
-          Writer writer = number % 2 == 0 ? grpcWriter(nodes, node) : httpWriter(nodes, node, http);
+          Writer writer =
+              switch (number % 3) {
+                case 0 -> grpcWriter(nodes, node);
+                case 1 -> httpWriter(http, key -> request(address, "PUT", "/kv/" + key, "v"));
+                default ->
+                    httpWriter(http, key -> request(address, "POST", "/v3/kv/put", json(key)));
+              };
           String prefix = "k" + node + "-" + number + "-";
           writers.add(threads.submit(() -> writeUntilFailure(writer, prefix)));
           Await.until("the writer has begun", () -> acknowledged.contains(prefix + 1));
@@ -127,12 +138,20 @@ class StoppingNodeTest {
     };
   }
 
-  private static Writer httpWriter(ThreeNodes nodes, int node, HttpClient http) {
+  private static HttpRequest request(Address node, String method, String path, String body) {
+    return HttpRequest.newBuilder(URI.create("http://" + node + path))
+        .method(method, BodyPublishers.ofString(body))
+        .build();
+  }
+
+  private static String json(String key) {
+    return "{\"key\":\"%s\"}".formatted(Base64.getEncoder().encodeToString(key.getBytes(UTF_8)));
+  }
+
+  private static Writer httpWriter(HttpClient http, Function<String, HttpRequest> put) {
     return key -> {
-      URI address = URI.create("http://" + nodes.address(node) + "/kv/" + key);
-      HttpRequest put = HttpRequest.newBuilder(address).PUT(BodyPublishers.ofString("v")).build();
       try {
-        return http.send(put, BodyHandlers.discarding()).statusCode() == 200;
+        return http.send(put.apply(key), BodyHandlers.discarding()).statusCode() == 200;
       } catch (IOException stopped) {
         return false;
       }

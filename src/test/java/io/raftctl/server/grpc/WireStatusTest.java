@@ -29,11 +29,4 @@ class WireStatusTest {
                 + " in place of its lost one");
     assertThat(json(StatusReply.newBuilder().setId("1").build())).doesNotContain("awaitedTerms");
   }
-
-  /// Release 0.1.0 has version 0 of the formats.
-  @Test
-  void nodeOfTheFirstReleaseHasItsFormats() throws Exception {
-    String status = json(StatusReply.newBuilder().setId("1").build());
-    assertThat(JsonParser.object().from(status)).containsEntry("formats", 0);
-  }
 }

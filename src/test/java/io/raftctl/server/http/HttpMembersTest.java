@@ -64,9 +64,11 @@ class HttpMembersTest {
     assertThat(left.getArray("members")).hasSize(2);
     assertThat(left.getArray("removed")).containsExactly("4");
 
-    HttpResponse<String> again = server.post("/v1/members", "{\"add\": \"4=127.0.0.1:4\"}");
-    assertThat(again.statusCode()).isEqualTo(403);
-    assertThat(json(again)).containsEntry("code", "denied").containsKeys("message", "hint");
+    JsonObject again = json(server.post("/v1/members", "{\"add\": \"4=127.0.0.1:4\"}"));
+    assertThat(again.getArray("members").getObject(2))
+        .containsEntry("id", "4")
+        .containsEntry("role", "learner");
+    assertThat(again.getArray("removed")).isEmpty();
   }
 
   /// The node would report its old address again.

@@ -10,7 +10,6 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.TestServer;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
@@ -290,7 +289,6 @@ class HttpRoutesTest {
 
   @Test
   void tokenIsRevokedByItsIdOnly() throws Exception {
-    server.node.members = server.node.members.withFormats(FormatVersion.RELEASE_0_2);
     for (String id : List.of("a".repeat(70_000), "", "3f2a91b", "3F2A91BC")) {
       HttpResponse<String> answer = server.post("/v1/tokens/revoke", "{\"id\": \"" + id + "\"}");
       assertThat(answer.statusCode()).isEqualTo(400);

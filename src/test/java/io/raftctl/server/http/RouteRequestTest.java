@@ -17,7 +17,7 @@ class RouteRequestTest {
             new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, target),
             true,
             new Credentials(null, null, true),
-            _ -> {});
+            (_, _) -> {});
 
     assertThat(request.query())
         .containsEntry("exclude", "CORRUPT,NOSPACE")

@@ -163,29 +163,22 @@ class RemoteEventsTest {
         .isInstanceOf(ConnectException.class);
   }
 
-  /// A node of release 0.1.0 has no events, so its status and its members are read. The caller
-  /// tries again after an [IOException] only.
+  /// The caller tries again after an [IOException] only.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "/v1/status | no JSON",
-        "/v1/members | {}",
-        "/v1/members | {\"members\":[7]}",
         "/v1/events | 'data: 7\n\nevent: time\ndata: 1\n'",
         "/v1/events | : clock now"
       })
   void unexpectedAnswerIsAFailureOfTheNode(String route, String answer) throws Exception {
     try (ScriptedNode node =
         ScriptedNode.start(
-            request -> {
-              if (request.target().startsWith("GET " + route)) {
-                return new Reply.Json(200, answer);
-              }
-              return request.target().startsWith("GET /v1/events")
-                  ? new Reply.Json(404, "")
-                  : ScriptedNode.status("1", "leader", 1, "1");
-            })) {
+            request ->
+                request.target().startsWith("GET " + route)
+                    ? new Reply.Json(200, answer)
+                    : ScriptedNode.status("1", "leader", 1, "1"))) {
       Address address = Address.parse(node.endpoint().toString());
       RemoteEvents source =
           new RemoteEvents("1", address, ClientCredentials.NONE, Map.of(), () -> HERE);

@@ -20,7 +20,7 @@ class ActDetailsTest {
                 new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, target),
                 true,
                 new Credentials(null, null, true),
-                _ -> {})
+                (_, _) -> {})
             .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED, Cancellation.NEVER));
   }
 

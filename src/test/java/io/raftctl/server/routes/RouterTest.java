@@ -138,7 +138,7 @@ class RouterTest {
   private RouteResponse ask(HttpRequest head, @Nullable String sent, String body) {
     CompletableFuture<RouteResponse> answer = new CompletableFuture<>();
     routes.handle(
-        RouteRequest.of(head, true, new Credentials(null, sent, true), _ -> {})
+        RouteRequest.of(head, true, new Credentials(null, sent, true), (_, _) -> {})
             .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED, Cancellation.NEVER),
         answer::complete);
     return answer.join();

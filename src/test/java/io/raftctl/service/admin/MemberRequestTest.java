@@ -208,14 +208,15 @@ class MemberRequestTest {
   }
 
   @Test
-  void idIsNotUsedAgain() throws Exception {
+  void onlyAnOperatorAddsARemovedNodeAgain() throws Exception {
     Configuration without = after(THREE, remove("2"));
-    for (MemberRequest request : List.of(add("2", true), promote("2"))) {
+    for (MemberRequest request : List.of(add("2", true).sentByTheNodes(), promote("2"))) {
       RequestException problem = refusal(without, request);
       assertThat(problem.code()).isEqualTo(ErrorCode.DENIED);
-      assertThat(problem.message()).contains("its id cannot be used again");
-      assertThat(problem.hint()).contains("use a new id");
+      assertThat(problem.message()).isEqualTo("node 2 was removed");
+      assertThat(problem.hint()).contains("add it again first");
     }
+    assertThat(after(without, add("2", true)).learners()).containsExactly(new NodeId("2"));
   }
 
   @Test

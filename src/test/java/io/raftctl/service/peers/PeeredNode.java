@@ -5,7 +5,6 @@ import io.raftctl.api.BlockedLinks;
 import io.raftctl.lab.simulation.time.Schedule;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.EchoNode;
 import io.raftctl.service.Background;
@@ -51,12 +50,7 @@ public final class PeeredNode implements Background, PeerConnections, Peers {
     node.members = Configuration.of(members.keySet());
     peering =
         new Peering(
-            new PeerSettings(cluster, self, members, List.of(), false),
-            node,
-            1,
-            FormatVersion.NEWEST,
-            this,
-            log::add);
+            new PeerSettings(cluster, self, members, List.of(), false), node, 1, this, log::add);
     peering.known().connect(this);
     peering.start(this, address(self));
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.Build;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
@@ -13,7 +14,6 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.transport.Greeting;
-import io.raftctl.transport.Greetings;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
@@ -97,6 +97,13 @@ class PeeringTest {
         "test", of.id(), address, of.incarnation(), of.formats(), -of.process(), of.identity());
   }
 
+  /// The same node with the release before the floor.
+  private static Greeting old(Greeting of) {
+    int formats = FormatVersion.FLOOR - 1;
+    return new Greeting(
+        "test", of.id(), of.address(), of.incarnation(), formats, of.process(), of.identity());
+  }
+
   private @Nullable RefusalKind refusal(Greeting sender) {
     PeerRefusal refusal = peering.admission().refusal(sender, "1", null);
     return refusal == null ? null : refusal.kind();
@@ -175,13 +182,6 @@ class PeeringTest {
       PeerAdmission.requireSameHistory(one.node, OURS.identity());
       assertThatThrownBy(() -> PeerAdmission.requireSameHistory(one.node, FOREIGN.identity()))
           .hasMessageContaining("another cluster");
-    }
-
-    /// Such a node would exit after a single final refusal, and it may be healthy in its own
-    /// cluster.
-    @Test
-    void otherDirectoryOfAnEarlierReleaseIsNotExcluded() {
-      assertThat(refusal(Greetings.of(id(2), address(id(2))))).isEqualTo(RefusalKind.OTHER_HISTORY);
     }
 
     @Test
@@ -269,7 +269,9 @@ class PeeringTest {
 
     @Test
     void waitsForAPeerThatLoadsItsData() {
-      answers(new Greeting("test", id(2), null, NodeIncarnation.UNKNOWN, 0, 5, null));
+      answers(
+          new Greeting(
+              "test", id(2), null, NodeIncarnation.UNKNOWN, FormatVersion.NEWEST, 5, null));
       assertThat(one.node.isFoundingBlocked).isTrue();
       one.passSeconds(3);
       assertThat(peering.conflicts()).singleElement().asString().endsWith("still loading its data");
@@ -300,7 +302,8 @@ class PeeringTest {
 
     @Test
     void onlyRestoredNodesIgnoreTheirMembersUnderAnotherClusterName() {
-      Greeting renamed = new Greeting("restored", id(2), null, 12, 0, 5, member(2).identity());
+      Greeting renamed =
+          new Greeting("restored", id(2), null, 12, FormatVersion.NEWEST, 5, member(2).identity());
 
       refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
       assertThat(one.node.isFoundingBlocked).isTrue();
@@ -332,7 +335,7 @@ class PeeringTest {
 
     @Test
     void removedNodeWithoutALeaderBelievesOnePeerOfItsHistory() {
-      refuses(2, null, RefusalKind.EXCLUDED);
+      refuses(2, old(member(2)), RefusalKind.EXCLUDED);
       one.passSeconds(5);
       assertThat(peering.expulsion()).isNotDone();
       refuses(2, member(2), RefusalKind.EXCLUDED);
@@ -400,6 +403,68 @@ class PeeringTest {
       refuses(2, member(2), RefusalKind.UNKNOWN_NODE);
       one.passSeconds(1);
       assertThat(peering.mismatched()).isDone();
+    }
+  }
+
+  @Nested
+  class OldReleases {
+    @Test
+    void oldNodeIsReportedOnceWithBothRemedies() {
+      assertThat(refusal(old(member(2)))).isEqualTo(RefusalKind.OLD_RELEASE);
+      answers(old(member(2)));
+
+      assertThat(one.log)
+          .containsExactly(
+              "refused node '2': "
+                  + Build.version()
+                  + " cannot work with releases before 0.7.0; upgrade all nodes to 0.7.0 first,"
+                  + " or stop all nodes and start them with "
+                  + Build.version());
+      assertThat(peering.conflicts()).containsExactlyElementsOf(one.log);
+
+      assertThat(refusal(member(2))).isNull();
+      one.passSeconds(10);
+      assertThat(peering.conflicts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(RefusalKind.class)
+    void refusalsOfOldNodesEndNoNode(RefusalKind kind) {
+      refuses(2, old(member(2)), kind);
+      refuses(3, old(member(3)), kind);
+      one.passSeconds(60);
+      assertThat(peering.expulsion()).isNotDone();
+      assertThat(peering.mismatched()).isNotDone();
+    }
+
+    @Test
+    void emptyNodeFoundsNoClusterUntilTheOldNodeIsUpgraded() {
+      runWith(EMPTY, 31, false);
+      peering.contacted(id(2), PeerConnections.Response.withoutGreeting(address(id(2))));
+      peering.contacted(id(2), null);
+      one.passSeconds(3);
+      assertThat(one.node.isFoundingBlocked).isTrue();
+      assertThat(peering.conflicts().getFirst()).contains("node 2 at node-2:1 runs an old release");
+
+      answers(empty(2));
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+
+    @Test
+    void loneNodeThatMayRejoinWaitsForTheUpgradeOfItsCaller() {
+      PeeredNode lone = new PeeredNode("test", "1", List.of());
+      lone.node.identity = greeting(1, 31, lone.node.members, true).identity();
+      lone.peering.begin(31);
+
+      assertThat(lone.peering.admission().refusal(old(member(2)), "1", null)).isNotNull();
+      lone.passSeconds(60);
+      assertThat(lone.node.isFoundingBlocked).isTrue();
+      assertThat(lone.peering.expulsion()).isNotDone();
+
+      var _ = lone.peering.admission().refusal(member(2), "1", null);
+      lone.passSeconds(1);
+      assertThat(lone.peering.expulsion())
+          .isCompletedWithValueMatching(it -> it.kind() == RefusalKind.LOST_DISK);
     }
   }
 

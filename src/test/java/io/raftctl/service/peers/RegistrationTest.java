@@ -100,7 +100,7 @@ class RegistrationTest {
 
       assertThat(leader.server.expulsion().thenApply(it -> it.problem().line()))
           .succeedsWithin(Duration.ofSeconds(30))
-          .isEqualTo(MembershipChange.refusalOfRemoved(TWO, Configuration.EMPTY));
+          .isEqualTo(MembershipChange.refusalOfRemoved(TWO));
       assertThat(leader.server.expulsion().join().kind()).isEqualTo(RefusalKind.EXCLUDED);
     }
   }

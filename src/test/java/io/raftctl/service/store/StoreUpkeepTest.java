@@ -6,7 +6,6 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.statemachine.Reply;
@@ -33,7 +32,6 @@ class StoreUpkeepTest implements NodeStore {
 
   private final List<String> log = new ArrayList<>();
   private KeyValueStore store = withRevisions(new KeyValueStore());
-  private int formats = FormatVersion.RELEASE_0_3;
   private NodeRole role = NodeRole.LEADER;
 
   private static KeyValueStore withRevisions(KeyValueStore store) {
@@ -95,13 +93,6 @@ class StoreUpkeepTest implements NodeStore {
   }
 
   @Test
-  void nothingIsWrittenWhileAMemberHasAnEarlierRelease() {
-    formats = FormatVersion.RELEASE_0_2;
-    update(1, ALL, 1 << 30);
-    assertThat(keysOrNone().settings()).isEqualTo(Request.Settings.DEFAULT);
-  }
-
-  @Test
   void alarmOutlivesItsLeaderAndEndsWithALargerQuota() throws IOException {
     store = withRevisions(new KeyValueStore(520_000));
     update(1, 0, 1 << 30);
@@ -136,7 +127,7 @@ class StoreUpkeepTest implements NodeStore {
   @Override
   public NodeStatus status() {
     NodeStatus none = NodeStatus.starting(new NodeId("1"));
-    Configuration members = Configuration.EMPTY.withFormats(formats);
+    Configuration members = Configuration.EMPTY;
     return new NodeStatus(
         none.id(),
         role,

@@ -60,7 +60,7 @@ class ReferenceCodecTest {
   private List<Integer> lengthsOf(Reference... references) throws IOException {
     ReferenceCodec writer = new ReferenceCodec();
     for (Reference reference : references) {
-      writer.writeShortest(reference, bytes);
+      writer.write(reference, bytes);
     }
     bytes.flip();
     ReferenceCodec reader = new ReferenceCodec();

@@ -23,6 +23,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
+import io.raftctl.raft.members.SnapshotMembers;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -87,8 +88,17 @@ class MessageCodecTest {
         new Message.ReadIndexReply(ONE, TWO, 3, 1L << 53, 12),
         new Message.RequestEntries(ONE, TWO, List.of(new EntryId(2, 9), new EntryId(3, 12)), true),
         new Message.RequestEntries(ONE, TWO, List.of(), false),
-        new Message.EntriesReply(ONE, TWO, List.of(NO_OP), List.of(new EntryId(3, 12)), 5, null),
-        new Message.EntriesReply(ONE, TWO, List.of(), List.of(), 1, SNAPSHOT),
+        new Message.EntriesReply(
+            ONE, TWO, List.of(NO_OP), List.of(new EntryId(3, 12)), 5, null, null),
+        new Message.EntriesReply(ONE, TWO, List.of(), List.of(), 1, SNAPSHOT, null),
+        new Message.EntriesReply(
+            ONE,
+            TWO,
+            List.of(),
+            List.of(),
+            1,
+            null,
+            new SnapshotMembers(7, Configuration.of(List.of(ONE, TWO)))),
         new Message.RequestChunk(ONE, TWO, SNAPSHOT, 0),
         new Message.RequestChunk(ONE, TWO, SNAPSHOT, SNAPSHOT.bytes()));
   }
@@ -274,7 +284,8 @@ class MessageCodecTest {
   private static LogEntry.Builder members(long term, long index, byte[] data) {
     return entry(term, index)
         .setKind(EntryKind.ENTRY_KIND_CONFIGURATION)
-        .setData(ByteString.copyFrom(data));
+        .setData(ByteString.copyFrom(data))
+        .setChecksum(Entry.checksum(data));
   }
 
   private static LogEntry.Builder entry(long term, long index) {

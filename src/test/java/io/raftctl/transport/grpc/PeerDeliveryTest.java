@@ -16,7 +16,7 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -393,9 +393,7 @@ class PeerDeliveryTest {
     Await.until("it knows", () -> !pair.get(0).refusals.isEmpty());
 
     assertThat(pair.get(0).refusals.peek())
-        .isEqualTo(
-            new PeerRefusal(
-                RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(ONE, Configuration.EMPTY)));
+        .isEqualTo(new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(ONE)));
     assertThat(pair.get(1).received).isEmpty();
   }
 
@@ -486,6 +484,7 @@ class PeerDeliveryTest {
         .setCluster(cluster)
         .setFrom(from)
         .setTo(to)
+        .setFormats(FormatVersion.NEWEST)
         .addMessages(MessageCodec.encode(heartbeat(ONE, TWO)));
   }
 

@@ -84,9 +84,7 @@ class PeerRefusalTest {
     assertThat(traffic.corruptMessages().report(now + Duration.ofMinutes(5).toNanos())).isEmpty();
 
     deliver(intact.toBuilder());
-    changed.getAppendEntriesBuilder().getEntriesBuilder(0).clearChecksum();
-    deliver(changed);
-    assertThat(received).as("the intact one, and one from an earlier release").hasSize(2);
+    assertThat(received).hasSize(1);
   }
 
   @Test

@@ -50,7 +50,7 @@ public record LockClaim(Bytes name, long lease, long fence, LeaseTimer timer) {
   /// The name of the lock or the election that a key belongs to; null for any other key.
   ///
   /// The key of a candidate is named after its lease. A negative id has a minus sign in keys of
-  /// etcd's clients, and none in those of some releases of raftctl.
+  /// etcd's clients, and none in those of raftctl.
   public static @Nullable Bytes nameOf(Bytes key, long lease) {
     if (lease == 0) {
       return null;

@@ -7,7 +7,7 @@ import java.time.Duration;
 ///
 /// Each connection asks for the changes from [#next] on, for regular progress reports, and for one
 /// report at once. Nodes also send a report after each compaction that comes near the next
-/// revision, so a watch of quiet keys can continue too. Nodes of release 0.2 do not.
+/// revision, so a watch of quiet keys can continue too.
 ///
 /// A connection is replaced after a time without news. A host that is down does not close its
 /// connections, and a node that is cut off has no news. The old connection stays open until the new

@@ -53,8 +53,8 @@ public record ClusterDirectory(Path path) {
   private static final String DESCRIPTION = Endpoints.CLUSTER_FILE;
   private static final String PROGRAM = "program";
 
-  /// The content of the file `program` for the built-in store. Release 0.1.0 reads it in the same
-  /// way, but writes no file for the store.
+  /// The content of the file `program` for the built-in store. A directory of release 0.1.0 has no
+  /// file for the store.
   private static final String STORE = "store";
 
   private static final String TLS = "tls";
@@ -267,8 +267,7 @@ public record ClusterDirectory(Path path) {
       ClusterDescription saved = ClusterJson.read(text, path);
       // A copy keeps its ports: at others, its nodes would mix with those of the original, whose
       // addresses can be in the log.
-      return Optional.of(
-          isCopy(text, saved) ? saved.stopped().withFounders() : RunningCluster.identified(saved));
+      return Optional.of(isCopy(text, saved) ? saved.stopped().withFounders() : saved);
     } catch (NoSuchFileException e) {
       return Optional.empty();
     } catch (IOException e) {

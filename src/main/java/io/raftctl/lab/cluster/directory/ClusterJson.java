@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `supervisor` is null for a detached or stopped cluster, `pid` for a stopped node. The start
 /// distinguishes a process from a later one with the same pid. It is there twice: in milliseconds
-/// since 1970 for release 0.1.0, and in the form of [ProcessIdentity#bootStart], which only Linux
-/// has. `founders` is missing until the members change for the first time. `slow` is missing if the
-/// cluster runs at the usual speed. `electionTimeout` and `heartbeat` are missing in a slow
-/// cluster, and if release 0.1.0 has written the file. `paper` is missing if it is false, and the
-/// fields of `keeper` if there is none.
+/// since 1970, and in the form of [ProcessIdentity#bootStart], which only Linux has. `founders` is
+/// missing until the members change for the first time. `slow` is missing if the cluster runs at
+/// the usual speed. `electionTimeout` and `heartbeat` are missing in a slow cluster, and if release
+/// 0.1.0 has written the file. `paper` is missing if it is false, and the fields of `keeper` if
+/// there is none.
 public final class ClusterJson {
   /// The names of the fields for a [ProcessIdentity].
   private record ProcessFields(String pid, String started, String bootStart) {}

@@ -163,9 +163,7 @@ public final class ClusterRegistry {
 
   private static boolean clearIfAbandoned(ClusterDirectory directory) {
     try {
-      Optional<ClusterDescription> cluster = directory.read().filter(ClusterRegistry::abandoned);
-      // In release 0.1.0, a cluster without a supervisor is between two attempts to start.
-      if (cluster.filter(it -> it.supervisor() != null || it.detached()).isEmpty()) {
+      if (directory.read().filter(ClusterRegistry::abandoned).isEmpty()) {
         return false;
       }
       directory.delete();

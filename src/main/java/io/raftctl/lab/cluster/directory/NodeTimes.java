@@ -7,8 +7,8 @@ import java.util.Map;
 /// `raftctl node`. If the nodes had different election timeouts, lease reads could return old data.
 /// So the values of the start count for every node that a later session starts.
 public record NodeTimes(String electionTimeout, String heartbeat) {
-  /// For a cluster that an older release has started. Its nodes use the variables of the session
-  /// that starts them.
+  /// For a slow cluster, whose times follow from its speed, and for one whose `cluster.json` is
+  /// lost.
   public static final NodeTimes UNKNOWN = new NodeTimes("", "");
 
   // The defaults of `raftctl node`.

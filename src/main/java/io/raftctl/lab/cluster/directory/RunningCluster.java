@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /// show it, so no cluster is found there. Only Linux also shows the environment and the working
 /// directory.
 public final class RunningCluster {
-  /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
+  /// Has the cluster's name in the environment of its nodes.
   public static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
 
   /// The cluster id: the name at the first start, and a random part.
@@ -92,27 +92,6 @@ public final class RunningCluster {
         .filter(it -> it.startedIn().equals(directory.path()))
         .map(RunningCluster::description)
         .toList();
-  }
-
-  /// The same cluster, whose running nodes have their present identity.
-  ///
-  /// Release 0.1.0 saved only the time of the start, which no longer matches once the system's
-  /// clock was set. The command line of the process still names the node.
-  static ClusterDescription identified(ClusterDescription saved) {
-    return saved.withNodes(
-        saved.nodes().stream().map(node -> identified(node, saved.cluster())).toList());
-  }
-
-  private static NodeDescription identified(NodeDescription saved, String cluster) {
-    ProcessIdentity process = saved.process();
-    if (process == null || process.alive()) {
-      return saved;
-    }
-    return ProcessHandle.of(process.pid())
-        .flatMap(RunningCluster::node)
-        .filter(it -> it.cluster().equals(cluster) && it.description().id().equals(saved.id()))
-        .map(it -> saved.withProcess(it.description().process()))
-        .orElse(saved);
   }
 
   private static Optional<FoundNode> node(ProcessHandle process) {

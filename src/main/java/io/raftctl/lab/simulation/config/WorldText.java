@@ -1,8 +1,10 @@
 package io.raftctl.lab.simulation.config;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Times;
 import io.raftctl.lab.Named;
-import io.raftctl.lab.simulation.time.Millis;
 import io.raftctl.node.values.ValueOptions;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.RaftConfig.Limits;
@@ -74,12 +76,12 @@ public final class WorldText {
     properties.put("spares", Long.toString(world.spares()));
     properties.put("features", features(core.features()));
     properties.put("election-ticks", Long.toString(core.electionTicks()));
-    properties.put("distance", Millis.text(world.links().distanceMicros()));
-    properties.put("delay", Millis.text(world.links().delayMicrosMax()));
+    properties.put("distance", Times.millisText(world.links().distanceMicros()));
+    properties.put("delay", Times.millisText(world.links().delayMicrosMax()));
     properties.put("loss", percent(world.links().lossRate()));
     properties.put("duplicates", percent(world.links().duplicateRate()));
     properties.put("overtaking", onOff(world.links().reorders()));
-    properties.put("sync", Millis.text(world.disks().syncMicrosMax()));
+    properties.put("sync", Times.millisText(world.disks().syncMicrosMax()));
     properties.put("copy-on-write", onOff(world.disks().copyOnWrite()));
     properties.put("entry-rot", world.disks().rot().word());
     properties.put("misdirection", onOff(world.disks().misdirects()));
@@ -216,7 +218,7 @@ public final class WorldText {
     if (value == null) {
       return otherwise;
     }
-    long micros = Millis.micros(value);
+    long micros = Times.parse(value).map(MICROSECONDS::convert).orElse(0L);
     if (micros < 1 || micros > MICROS_MAX) {
       throw invalid(value, "a time from 0.001ms to 1 minute", "");
     }

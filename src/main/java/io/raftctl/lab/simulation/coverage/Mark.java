@@ -1,10 +1,10 @@
 package io.raftctl.lab.simulation.coverage;
 
-import java.util.Locale;
+import io.raftctl.lab.Named;
 
 /// An event that some seeds must reach. If none of many seeds reaches it, they test nothing about
 /// it.
-public enum Mark {
+public enum Mark implements Named {
   /// A leader steps down in its own term, for example because no majority answers.
   LEADER_STEPPED_DOWN,
   /// A leader learns that there is a later term.
@@ -27,7 +27,7 @@ public enum Mark {
   MANY_COMMITTED,
   /// A joint configuration needs two majorities.
   JOINT_CONFIGURATION,
-  /// The last node is upgraded, and the cluster begins to use newer formats.
+  /// A leader raises the formats of an old log.
   FORMATS_RAISED,
 
   /// No node runs.
@@ -147,17 +147,5 @@ public enum Mark {
   OUTCOME_UNKNOWN,
   /// A write is acknowledged although an earlier attempt had an unknown outcome.
   DONE_AFTER_UNKNOWN_OUTCOME,
-  SESSION_EXPIRED;
-
-  /// The word for it in reports. Some words differ from the names, because earlier releases printed
-  /// them.
-  public String word() {
-    return switch (this) {
-      case REQUEST_FORWARDED -> "request-passed-on";
-      case LEADER_STEPPED_DOWN -> "leader-unheard";
-      case PRE_CANDIDATE_YIELDS -> "canvasser-yields";
-      case DONE_AFTER_UNKNOWN_OUTCOME -> "done-after-doubt";
-      default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
-    };
-  }
+  SESSION_EXPIRED
 }

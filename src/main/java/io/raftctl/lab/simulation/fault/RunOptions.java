@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.fault;
 
-import io.raftctl.lab.FaultNames;
 import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -50,7 +49,7 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
         case NONE_WORD -> {}
         case DISK_WORD ->
             faults.addAll(List.of(NamedFault.SLOW_DISK, NamedFault.FULL_DISK, NamedFault.BIT_ROT));
-        default -> faults.add(fault(FaultNames.current(word)));
+        default -> faults.add(fault(word));
       }
     }
     return faults;

@@ -1,8 +1,8 @@
 package io.raftctl.lab.simulation.script;
 
+import io.raftctl.api.Times;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.fault.LinkCut;
-import io.raftctl.lab.simulation.time.Millis;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import java.util.List;
@@ -35,6 +35,9 @@ public sealed interface Action {
 
   /// The messages of some nodes no longer reach others, in addition to existing cuts.
   record Cut(LinkCut linkCut) implements Action {}
+
+  /// The connections of a node are reset, as by a proxy or a firewall. New ones succeed.
+  record Reset(NodeId node) implements OnNode {}
 
   /// All cuts end.
   record Heal() implements Action {}
@@ -127,7 +130,7 @@ public sealed interface Action {
       case Pause _ -> FaultConfig.PAUSES;
       case Suspend _ -> FaultConfig.SUSPENSIONS;
       case Jump _ -> FaultConfig.JUMPS;
-      case Cut _ -> FaultConfig.PARTITIONS;
+      case Cut _, Reset _ -> FaultConfig.PARTITIONS;
       case HandOver _ -> FaultConfig.TRANSFERS;
       case Change _ -> FaultConfig.CHANGES;
       case Join _ -> FaultConfig.JOINS;
@@ -158,10 +161,11 @@ public sealed interface Action {
     return switch (this) {
       case Kill(NodeId node) -> "kill " + node;
       case Start(NodeId node) -> "start " + node;
-      case Pause(NodeId node, long micros) -> "pause " + node + " " + Millis.text(micros);
-      case Suspend(NodeId node, long micros) -> "suspend " + node + " " + Millis.text(micros);
-      case Jump(NodeId node, long micros) -> "clock " + node + " " + Millis.text(micros);
+      case Pause(NodeId node, long micros) -> "pause " + node + " " + Times.millisText(micros);
+      case Suspend(NodeId node, long micros) -> "suspend " + node + " " + Times.millisText(micros);
+      case Jump(NodeId node, long micros) -> "clock " + node + " " + Times.millisText(micros);
       case Cut(LinkCut linkCut) -> "cut " + linkCut;
+      case Reset(NodeId node) -> "reset " + node;
       case Heal _ -> "heal";
       case HandOver(NodeId asked, NodeId successor) ->
           "hand-over " + asked + (successor == null ? "" : " " + successor);
@@ -190,7 +194,7 @@ public sealed interface Action {
       case DiskFault.Room _ -> "room";
       case DiskFault.Crash(int operations) -> "crash " + operations;
       case DiskFault.Fail(int operations) -> "fail " + operations;
-      case DiskFault.Hang(long micros) -> "hang " + Millis.text(micros);
+      case DiskFault.Hang(long micros) -> "hang " + Times.millisText(micros);
       case DiskFault.HangForGood _ -> "hang";
     };
   }

@@ -1,9 +1,10 @@
 package io.raftctl.lab.simulation.script;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.Times;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
 import io.raftctl.lab.simulation.script.Action.Request;
-import io.raftctl.lab.simulation.time.Millis;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ public final class ActionReader {
         "W( (voters|learners)( W)*)?"),
     JOIN("join NODE", "Let a spare node ask to join", "W"),
     MOVE("move NODE", "Restart a node at another address", "W"),
+    RESET("reset NODE", "Reset the connections of a node", "W"),
     SUSPEND("suspend NODE TIME", "Suspend a machine with its clock", "W W");
 
     private final String usage;
@@ -80,7 +82,7 @@ public final class ActionReader {
     }
     try {
       return action(syntax, arguments);
-    } catch (IllegalArgumentException e) { // An invalid id, time or kind.
+    } catch (IllegalArgumentException | ClusterException e) { // An invalid id, time or kind.
       throw new IllegalArgumentException(usage, e);
     }
   }
@@ -106,7 +108,8 @@ public final class ActionReader {
       case CHANGE -> change(words);
       case JOIN -> new Action.Join(new NodeId(first));
       case MOVE -> new Action.Move(new NodeId(first));
-      case SUSPEND -> new Action.Suspend(new NodeId(first), Millis.micros(last));
+      case RESET -> new Action.Reset(new NodeId(first));
+      case SUSPEND -> new Action.Suspend(new NodeId(first), micros(last));
     };
   }
 
@@ -134,9 +137,12 @@ public final class ActionReader {
       case "room" -> new DiskFault.Room();
       case "crash" -> new DiskFault.Crash(Integer.parseInt(last));
       case "fail" -> new DiskFault.Fail(Integer.parseInt(last));
-      default ->
-          words.size() == 2 ? new DiskFault.HangForGood() : new DiskFault.Hang(Millis.micros(last));
+      default -> words.size() == 2 ? new DiskFault.HangForGood() : new DiskFault.Hang(micros(last));
     };
+  }
+
+  private static long micros(String time) {
+    return Times.of(time).toNanos() / 1000;
   }
 
   private static Action change(List<String> words) {

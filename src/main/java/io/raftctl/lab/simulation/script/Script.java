@@ -1,9 +1,9 @@
 package io.raftctl.lab.simulation.script;
 
+import io.raftctl.api.Times;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.config.WorldText;
-import io.raftctl.lab.simulation.time.Millis;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -94,13 +94,13 @@ public record Script(
     boolean first = true;
     for (Moment moment : moments) {
       if (!first || moment.micros > 0) {
-        lines.add("sleep " + Millis.text(moment.micros - now));
+        lines.add("sleep " + Times.millisText(moment.micros - now));
       }
       first = false;
       now = moment.micros;
       moment.actions.forEach(action -> lines.add(action.line()));
     }
-    lines.add("sleep " + Millis.text(endMicros - now));
+    lines.add("sleep " + Times.millisText(endMicros - now));
     if (settles) {
       lines.add("settle");
     }

@@ -2,7 +2,7 @@
 ///
 /// `Schedule` is the queue of planned events. `Trace` records events, so that two runs of a seed
 /// can be compared and a failure shows the events before it. `RandomSources` has the random
-/// generators, and `Millis` the format of times in scripts.
+/// generators.
 ///
 /// Imports nothing of the project.
 @NullMarked

@@ -220,13 +220,13 @@ public final class NodeRun implements AutoCloseable {
     return services.peering();
   }
 
-  /// Nodes of an earlier release send no identity, and neither do those that follow only the paper.
+  /// The nodes of the paper send no identity.
   Greeting greeting() {
     Greeting full = peering().greeting();
-    return node.formats() == FormatVersion.FIRST
-        ? new Greeting(
-            full.cluster(), id, full.address(), node.incarnation(), full.formats(), 0, null)
-        : full;
+    return world.config().core().keepsBooks()
+        ? full
+        : new Greeting(
+            full.cluster(), id, full.address(), node.incarnation(), full.formats(), 0, null);
   }
 
   /// Why this node does not take a sender's messages, or null. The nodes of the paper take all.
@@ -383,6 +383,11 @@ public final class NodeRun implements AutoCloseable {
       invariants.check(loop.appended(), commit, !assembled.hasUnwrittenEntries());
       world.cancelledWrites().turnEnded(raft, loop.appended());
       world.safety().turnEnded(raft, commit, term);
+      Violation.unless(
+          !raft.leads()
+              || raft.members().formats() >= Math.min(node.formats(), FormatVersion.FLOOR),
+          "formats: node %s leads a log whose formats are below the floor",
+          id);
       turnCoverage.ends(raft);
       world.turned(raft);
       if (raft.commitIndex() > commit) {

@@ -2,7 +2,6 @@ package io.raftctl.lab.simulation.world;
 
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
@@ -144,10 +143,8 @@ final class SimulatedConnections implements PeerConnections {
       return null;
     }
     connection.answering = there;
-    Greeting greeting = there.greeting();
     boolean isRefused = refusal != null && refusal.kind() != RefusalKind.UNDECIDED;
-    return new Response(
-        address, greeting.identity() == null ? null : greeting, isRefused ? refusal : null);
+    return new Response(address, there.greeting(), isRefused ? refusal : null);
   }
 
   /// Whether the current run of this machine gave the last answer under its id.

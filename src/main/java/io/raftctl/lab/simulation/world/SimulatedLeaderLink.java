@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Carries the requests that a node passes on to the leader, and their answers, over the simulated
-/// network. A lost message breaks the connection, which the node notices. Behind a cut link, or if
-/// the leader crashes, the request gets no answer until its time is over.
+/// network. A lost message or a reset breaks the connection, which the node notices. Behind a cut
+/// link, or if the leader crashes, the request gets no answer until its time is over.
 final class SimulatedLeaderLink implements LeaderLink, Peers {
   private static final long REQUEST_BYTES = 1 << 10;
   private static final Duration INTRODUCTION_MAX = Duration.ofSeconds(5);
@@ -188,6 +188,7 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
                         request.apply(services, services.admit(client, choices).passingOn("")),
                     result -> back.accept(() -> answer.complete(result)),
                     problem -> back.accept(() -> answer.completeExceptionally(problem)));
+    world.network().onReset(node.id(), to.leader(), answer, lost);
     world.network().carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);
     run.services().after(caller.timeout(), broken);
     return answer;

@@ -7,12 +7,14 @@ import io.raftctl.lab.simulation.time.Schedule;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.transport.Greeting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -21,13 +23,11 @@ import java.util.random.RandomGenerator;
 public final class SimulatedNetwork {
   /// A message with its addresses.
   ///
-  /// @param formats the version of the formats that the sender's log uses
   /// @param receiver the address of the receiver; a node that has moved since does not get the
   ///   message
-  public record Packet(
-      Message message, SimulatedNode sender, Greeting greeting, int formats, Address receiver) {
+  public record Packet(Message message, SimulatedNode sender, Greeting greeting, Address receiver) {
     Packet with(Message other) {
-      return new Packet(other, sender, greeting, formats, receiver);
+      return new Packet(other, sender, greeting, receiver);
     }
   }
 
@@ -35,6 +35,12 @@ public final class SimulatedNetwork {
   private static final class LinkState {
     private final RandomGenerator random;
     private boolean cut;
+
+    /// The number of resets so far.
+    private long resets;
+
+    /// The actions that fail the calls without an answer, in the order of these calls.
+    private final SortedMap<Long, Runnable> calls = new TreeMap<>();
 
     /// The arrival time of the last message. Large messages have a separate lane, so that a
     /// heartbeat overtakes them.
@@ -76,6 +82,7 @@ public final class SimulatedNetwork {
   private final SortedMap<NodeId, Long> delays = new TreeMap<>();
 
   private long lost;
+  private long lastCall;
 
   public SimulatedNetwork(
       long seed,
@@ -99,6 +106,30 @@ public final class SimulatedNetwork {
 
   public void cut(NodeId from, NodeId to) {
     link(from, to).cut = true;
+  }
+
+  /// Resets all connections from and to a node. The messages on their way are lost, and the calls
+  /// fail. The requests of these calls may still arrive, as if they were in a proxy's buffer.
+  public void reset(NodeId node) {
+    List<Runnable> failures = new ArrayList<>();
+    links.forEach(
+        (from, ends) ->
+            ends.forEach(
+                (to, link) -> {
+                  if (from.equals(node) || to.equals(node)) {
+                    link.resets++;
+                    failures.addAll(link.calls.values());
+                  }
+                }));
+    failures.forEach(Runnable::run);
+  }
+
+  /// Runs `failure` if the connection of a call is reset before `answer` is complete.
+  void onReset(NodeId from, NodeId to, CompletableFuture<?> answer, Runnable failure) {
+    SortedMap<Long, Runnable> calls = link(from, to).calls;
+    long call = ++lastCall;
+    calls.put(call, failure);
+    var _ = answer.whenComplete((_, _) -> calls.remove(call));
   }
 
   /// Whether the links between two nodes are uncut in both directions.
@@ -157,7 +188,8 @@ public final class SimulatedNetwork {
       if (link.random.nextDouble() < config.lossRate() || isLostBulk(message)) {
         lost(message);
       } else {
-        schedule.after(delay(link, message), () -> arrive(link, packet));
+        long resets = link.resets;
+        schedule.after(delay(link, message), () -> arrive(link, packet, resets));
       }
     }
   }
@@ -191,7 +223,7 @@ public final class SimulatedNetwork {
       loss.run();
     } else {
       schedule.after(
-          delay(link),
+          delay(link) + delays.getOrDefault(from, 0L),
           () -> {
             if (!link.cut) {
               arrival.run();
@@ -202,8 +234,10 @@ public final class SimulatedNetwork {
 
   /// A message is lost if its link is cut when it arrives, and not if the link was cut only when it
   /// was sent.
-  private void arrive(LinkState link, Packet packet) {
-    if (link.cut) {
+  ///
+  /// @param resets the number of the link's resets when the message was sent
+  private void arrive(LinkState link, Packet packet, long resets) {
+    if (link.cut || link.resets > resets) {
       lost(packet.message());
     } else {
       deliver.accept(packet);

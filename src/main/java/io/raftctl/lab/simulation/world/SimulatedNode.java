@@ -62,8 +62,8 @@ public final class SimulatedNode {
 
   private long incarnation;
 
-  /// The newest version of the shared formats that the node's release understands. An older release
-  /// is replaced at the next start.
+  /// The newest version of the shared formats that the node records as a leader. With an old one,
+  /// it leads like a node of 0.7.0 while a member is down, until its process ends.
   private int formats;
 
   private final DirectoryMistakes directory;
@@ -105,10 +105,12 @@ public final class SimulatedNode {
     boolean keepsBooks = world.config().core().keepsBooks();
     this.incarnation =
         keepsBooks ? world.injectedBug().incarnation(drawn) : NodeIncarnation.UNKNOWN;
-    // One voter in 24 starts with an old release. No random number is drawn for this choice. A
-    // joining node is never old, because an old release might not be able to read the log.
+    // One voter in 24 makes the log begin in old formats. No random number is drawn for this
+    // choice. The first formats lack the marks that a program needs.
     boolean isOld = drawn % 24 == 0 && world.voters().contains(id);
-    this.formats = isOld ? FormatVersion.FIRST : FormatVersion.NEWEST;
+    boolean isFirst = drawn % 48 == 0 && !world.config().core().appliesAsync();
+    int old = isFirst ? FormatVersion.FIRST : FormatVersion.RELEASE_0_2;
+    this.formats = isOld ? old : FormatVersion.NEWEST;
     this.tickMicros = NodeConfig.TICK_MICROS * (95 + random.nextInt(11)) / 100;
     boolean joins = world.config().has(FaultConfig.JOINS) && !world.voters().contains(id);
     this.failure = joins ? MachineFailure.ofJoiner(random) : MachineFailure.ABLE;
@@ -135,7 +137,7 @@ public final class SimulatedNode {
   }
 
   public int formats() {
-    return world.config().core().keepsBooks() ? formats : FormatVersion.FIRST;
+    return world.config().core().keepsBooks() ? formats : FormatVersion.PAPER;
   }
 
   World world() {
@@ -386,17 +388,8 @@ public final class SimulatedNode {
     end(disk::kill);
   }
 
-  /// Stops the node, and installs the newest release.
-  void upgrade() {
-    formats = FormatVersion.NEWEST;
-    if (running()) {
-      world.note(id, id + " is upgraded");
-      stop();
-    }
-  }
-
-  /// Installs the release with these formats for the next start.
-  void install(int version) {
+  /// Sets the version that the node records as a leader in its next run.
+  void limitFormats(int version) {
     formats = version;
   }
 

@@ -7,7 +7,6 @@ import io.raftctl.lab.simulation.invariants.BudgetUse;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
-import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Passwords;
 import io.raftctl.service.AccessControl;
@@ -84,7 +83,7 @@ public final class SimulatedServices implements Background {
     this.run = run;
     budgetUse = new BudgetUse(node.id(), budget);
     link = new SimulatedLeaderLink(node.world(), node, run);
-    peering = new Peering(options, run.served, node.nextProcess(), node.formats(), this, this::log);
+    peering = new Peering(options, run.served, node.nextProcess(), this, this::log);
     LocalMember served =
         LocalMember.withoutPort(
             options.cluster(), peering.known().members(), run.served, keys, peering::conflicts);
@@ -160,7 +159,7 @@ public final class SimulatedServices implements Background {
         .withMemory(choices.memory())
         .withCancellation(choices.cancellation())
         .withWriteId(choices.writeId())
-        .withTag(node.formats() < FormatVersion.RELEASE_0_7 ? null : choices.tag());
+        .withTag(choices.tag());
   }
 
   /// A client with all permissions.

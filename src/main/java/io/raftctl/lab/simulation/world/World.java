@@ -20,6 +20,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.transport.Greeting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,7 @@ public final class World {
       nodes.put(id, new SimulatedNode(id, this, RandomSources.of(seed, "node " + id)));
     }
     machines = List.copyOf(nodes.values());
+    limitFormats(machines.stream().mapToInt(SimulatedNode::formats).min().orElseThrow());
     voters().forEach(id -> settings.put(id, node(id).address()));
     network = new SimulatedNetwork(seed, schedule, config.links(), this::deliver, this::lost);
     machines.stream()
@@ -116,8 +118,14 @@ public final class World {
   World neighbour(long seed, String itsHosts) {
     World other = new World(seed, config, RunObservers.none(), InjectedBug.NONE, itsHosts, this);
     other.nextSession = nextSession;
-    other.machines.forEach(SimulatedNode::upgrade);
+    other.limitFormats(FormatVersion.NEWEST);
     return other;
+  }
+
+  /// Lets the log begin in the formats of this version. A node that has restarted raises them once
+  /// it leads.
+  void limitFormats(int version) {
+    machines.forEach(node -> node.limitFormats(version));
   }
 
   boolean hasNeighbour() {
@@ -227,10 +235,6 @@ public final class World {
     SimulatedNode node = route(packet.sender(), packet.receiver());
     if (node == null) {
       return;
-    }
-    if (node.running() && node.formats() < packet.formats()) {
-      node.upgrade(); // The others have founded the cluster without it.
-      node.start();
     }
     NodeRun run = node.run();
     Message message = packet.message();
@@ -353,7 +357,7 @@ public final class World {
     trace.keep(message.from().value(), new MessageText(Way.SENDS, message));
     safety.sent(message);
     observers.events().sends(nowMicros(), message);
-    network.send(new Packet(message, from, greeting, from.members().formats(), to));
+    network.send(new Packet(message, from, greeting, to));
   }
 
   /// Whether others could commit the entries of this leader: a majority without it runs on disks

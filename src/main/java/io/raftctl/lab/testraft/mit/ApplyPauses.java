@@ -2,7 +2,6 @@ package io.raftctl.lab.testraft.mit;
 
 import io.raftctl.lab.Resources;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -28,8 +27,8 @@ final class ApplyPauses {
     String name = "raft";
     try (Stream<Path> files = Files.list(copy)) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        String code = Files.readString(file, StandardCharsets.ISO_8859_1);
-        Files.writeString(file, withPauses(code), StandardCharsets.ISO_8859_1);
+        String code = Files.readString(file);
+        Files.writeString(file, withPauses(code));
         Matcher declared = PACKAGE.matcher(code);
         if (code.contains("func Make(") && declared.find()) {
           name = declared.group(1);

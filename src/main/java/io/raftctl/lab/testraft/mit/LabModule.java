@@ -1,13 +1,11 @@
 package io.raftctl.lab.testraft.mit;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.Resources;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Processes;
 import io.raftctl.lab.testraft.network.Programs;
+import io.raftctl.system.file.TextReader;
 import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -50,12 +48,14 @@ public final class LabModule {
   private static final List<String> HARNESS_FILES =
       List.of("config.go", "test.go", "server.go", "proxy.go");
 
+  /// Go ignores names that start with a dot or an underscore, such as the `._raft.go` of macOS.
+  private static final Pattern SOURCE = Pattern.compile("[^._].*(?<!_test)\\.go");
+
   private static final Pattern HARNESS_CODE =
       Pattern.compile("\"testing\"|labrpc\\.MakeNetwork|\\brfsrv\\b|\\bRfproxy\\b");
   private static final Pattern MISSING_IN_HARNESS =
       Pattern.compile("(?:undefined: tester\\.|tester\\.Persister has no field or method )(\\w+)");
   private static final Pattern GO_VERSION = Pattern.compile("(?m)^go\\s+1\\.([0-9]+)");
-  private static final String BYTE_ORDER_MARK = new String("\uFEFF".getBytes(UTF_8), ISO_8859_1);
 
   private final Path raft;
   private final Path module;
@@ -129,7 +129,7 @@ public final class LabModule {
         Pattern.compile("(?m)^(func( \\(\\w+ \\*Persister\\))?|var|const|type) " + name + "\\b");
     try (DirectoryStream<Path> files = Files.newDirectoryStream(harness, "*.go")) {
       for (Path file : files) {
-        if (declaration.matcher(Files.readString(file, ISO_8859_1)).find()) {
+        if (LabPackage.contains(file, declaration)) {
           return file;
         }
       }
@@ -142,7 +142,7 @@ public final class LabModule {
   /// @param hasLibrary false if only other labs need the libraries
   private void writeGoMod(boolean hasLibrary) throws IOException {
     Path own = goMod();
-    String text = own == null ? "" : Files.readString(own, ISO_8859_1);
+    String text = own == null ? "" : TextReader.text(own, own.toString());
     Matcher named = GO_VERSION.matcher(text);
     int version =
         named.find()
@@ -151,8 +151,7 @@ public final class LabModule {
     version = Math.max(version, ADAPTER_GO_VERSION);
     go.require(version);
     String libraries = hasLibrary ? text.replaceAll("(?m)^(module|go|toolchain)\\s.*", "") : "";
-    Files.writeString(
-        module.resolve("go.mod"), "module lab\n\ngo 1." + version + "\n" + libraries, ISO_8859_1);
+    Files.writeString(module.resolve("go.mod"), "module lab\n\ngo 1." + version + "\n" + libraries);
     if (own != null && Files.exists(own.resolveSibling("go.sum"))) {
       Files.write(module.resolve("go.sum"), Files.readAllBytes(own.resolveSibling("go.sum")));
     }
@@ -166,20 +165,19 @@ public final class LabModule {
     return folder == null ? null : folder.resolve("go.mod");
   }
 
-  /// Latin-1 keeps all bytes. The first line makes errors and panics name the student's own file.
+  /// The first line makes errors and panics name the student's own file.
   private void copy(Path folder, LabImports imports) throws IOException {
     Path target = Files.createDirectories(module.resolve(imports.nameOf(folder)));
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         String name = file.getFileName().toString();
-        if (!name.endsWith(".go") || name.endsWith("_test.go")) {
+        if (!SOURCE.matcher(name).matches()) {
           continue;
         }
-        String code = Files.readString(file, ISO_8859_1).replace(BYTE_ORDER_MARK, "");
+        String code = TextReader.text(file, file.toString());
         if (!(HARNESS_FILES.contains(name) && HARNESS_CODE.matcher(code).find())) {
-          String origin = new String(("//line " + file + ":1:1\n").getBytes(UTF_8), ISO_8859_1);
-          Files.writeString(
-              target.resolve(name), origin + imports.rewrite(code, folder), ISO_8859_1);
+          String origin = "//line " + file + ":1:1\n";
+          Files.writeString(target.resolve(name), origin + imports.rewrite(code, folder));
         }
       }
     }

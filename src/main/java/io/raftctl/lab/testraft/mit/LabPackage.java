@@ -1,6 +1,6 @@
 package io.raftctl.lab.testraft.mit;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.raftctl.api.ClusterException;
 import java.io.IOException;
@@ -23,6 +23,11 @@ final class LabPackage {
   private static final long FILE_BYTES_MAX = 1 << 20;
 
   private LabPackage() {}
+
+  /// Searches a file for ASCII code. The file may belong to another lab, so it need not be text.
+  static boolean contains(Path file, Pattern code) throws IOException {
+    return code.matcher(new String(Files.readAllBytes(file), US_ASCII)).find();
+  }
 
   /// The folder, or the one below it, whose code has the function `Make`.
   static Path find(Path folder) throws IOException {
@@ -50,7 +55,7 @@ final class LabPackage {
             if (file.toString().endsWith(".go")
                 && attributes.isRegularFile()
                 && attributes.size() <= FILE_BYTES_MAX
-                && MAKE.matcher(Files.readString(file, ISO_8859_1)).find()) {
+                && contains(file, MAKE)) {
               found.add(file.getParent());
             }
             return FileVisitResult.CONTINUE;

@@ -1,10 +1,8 @@
 package io.raftctl.lab.testraft.network;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.raftctl.system.file.TextReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +15,7 @@ final class LineReader {
   private int end;
 
   LineReader(InputStream output, int charsMax) {
-    this.source = new InputStreamReader(output, UTF_8);
+    this.source = new TextReader(output, "standard output");
     this.charsMax = charsMax;
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.system.file.MalformedTextException;
 import io.raftctl.system.process.CommandMark;
 import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
@@ -125,12 +126,18 @@ final class ProgramProcess {
 
   private void readMessages() throws IOException {
     LineReader stream = new LineReader(process.getInputStream(), LINE_CHARS_MAX);
-    for (String text = stream.read(); text != null; text = stream.read()) {
-      if (!print(text)) {
-        return;
+    try {
+      for (String text = stream.read(); text != null; text = stream.read()) {
+        if (!print(text)) {
+          return;
+        }
       }
+      reportEnd();
+    } catch (MalformedTextException e) {
+      String fault = "printed invalid text: " + e.getMessage();
+      Finding invalid = Finding.ofProtocol(node, fault, "write messages in UTF-8");
+      lines.add(new Line(this, System.nanoTime(), () -> fail(invalid)));
     }
-    reportEnd();
   }
 
   private void logOutput() {
@@ -147,7 +154,7 @@ final class ProgramProcess {
   ///
   /// @return false if it exceeds a limit, which ends the run
   synchronized boolean print(String text) {
-    Output line = new Output(node, ++lineCount, text.replace("\uFEFF", "").strip());
+    Output line = new Output(node, ++lineCount, text.strip());
     String limit = text.length() > LINE_CHARS_MAX ? "1 MiB" : "";
     if (printedChars.addAndGet(Math.max(text.length(), LINE_CHARS_MIN)) > RUN_CHARS_MAX) {
       limit = "256 MiB in a run";

@@ -1,6 +1,5 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.lab.FaultNames;
 import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +71,6 @@ public enum Fault implements Named {
 
   private static Fault of(String word) {
     String refusal = "unknown --nemesis '" + word + "'; choose from " + Named.choices(values());
-    return Named.find(values(), FaultNames.current(word))
-        .orElseThrow(() -> new IllegalArgumentException(refusal));
+    return Named.find(values(), word).orElseThrow(() -> new IllegalArgumentException(refusal));
   }
 }

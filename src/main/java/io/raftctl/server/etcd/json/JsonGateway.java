@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.node.Cancellation;
+import io.raftctl.server.connection.GrpcMethods;
 import io.raftctl.server.connection.GrpcTimeout;
 import io.raftctl.server.connection.GuardedCall;
 import io.raftctl.server.connection.RequestReports;
@@ -158,7 +159,7 @@ public final class JsonGateway {
       requirement.add(replies);
     }
     CompletableFuture<RouteResponse> response = replies.call(method, caller, messages);
-    request.onDisconnect().accept(replies::cancel);
+    request.onDisconnect().watch(replies::cancel, GrpcMethods.endsSoon(description));
     if (timeout != null) {
       endAfter(timeout, replies, cancellation);
     }

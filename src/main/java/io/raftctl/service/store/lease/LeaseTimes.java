@@ -36,9 +36,6 @@ public final class LeaseTimes {
   /// The least lag of a recorded time that is worth another record.
   private static final Duration LAG_MIN = Duration.ofSeconds(1);
 
-  /// A term that is shorter than this may have ended before its leader recorded any time.
-  private static final Duration SHORT_TERM = Duration.ofSeconds(2);
-
   /// @param busy whether a command about the lease has no outcome yet. The lease is neither renewed
   ///   nor revoked meanwhile, so that the log has these commands in the order of their decisions
   /// @param inherited whether the lease was last granted or renewed in an earlier term
@@ -54,16 +51,6 @@ public final class LeaseTimes {
   private volatile Term current = new Term(0, new ConcurrentSkipListMap<>());
 
   private final RecordedTimes recorded = new RecordedTimes();
-
-  // One thread at a time calls `look` and `due`, and uses the fields below.
-
-  /// The term at the last look, and the time of the first look in that term.
-  private long seenTerm;
-
-  private long seenTermNanos;
-
-  /// Whether the term before `seenTerm` was short.
-  private boolean followsShortTerm;
 
   /// The last term in which this leader has found all leases. Leases that it finds later are new.
   private volatile long knownTerm;
@@ -105,11 +92,6 @@ public final class LeaseTimes {
   /// Lets time pass. Each node calls this regularly, whether it leads or not.
   public void look(NodeStatus status, KeySpace keys, long now) {
     recorded.look(status, keys, now);
-    if (status.term() != seenTerm) {
-      followsShortTerm = seenTerm != 0 && now - seenTermNanos < SHORT_TERM.toNanos();
-      seenTerm = status.term();
-      seenTermNanos = now;
-    }
     boolean knowsAll = status.leads() && status.log().appliedIndex() == status.log().lastIndex();
     if (knowsAll && keys.leases().isEmpty()) {
       knownTerm = status.term();
@@ -159,9 +141,7 @@ public final class LeaseTimes {
       return lag >= max;
     }
     if (lease.remainingSeconds() == lease.ttlSeconds()) {
-      // A leader of release 0.2 takes each record literally. So the first one waits until it is
-      // literally true, unless leaders do not last that long.
-      return lag >= LAG_MIN.toNanos() || followsShortTerm;
+      return true; // The first record makes renewals visible to all nodes.
     }
     // A restart loses the counted time. So a node that has just started records more often.
     return lag >= Math.clamp(recorded.countedNanos() / 4, LAG_MIN.toNanos(), max);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The store of a node: writes go through the log, reads do not. Any thread may call.
 public interface NodeStore {
-  /// The keys as this node knows them; null until all members run a release that has revisions.
+  /// The keys as this node knows them; null until its log has begun the revisions.
   @Nullable KeySpace keySpace();
 
   /// The keys as this node knows them. They are empty, at revision 0, until there are revisions.

@@ -115,9 +115,12 @@ public final class ReplicatedStore implements NodeStore {
         failed);
   }
 
-  /// The reason why this node has no keys with revisions. Only the leader knows it.
+  /// The answer of a node that has no keys with revisions. They begin with the first entry of a
+  /// leader's term at the latest.
   public Answer withoutRevisions() {
     NodeStatus now = status();
-    return now.leads() ? now.lacksFormats() : new Answer.NotLeader(now.leader());
+    return now.leads()
+        ? new Answer.Unavailable("the leader has not applied its log yet")
+        : new Answer.NotLeader(now.leader());
   }
 }

@@ -130,7 +130,7 @@ function unheard({all}) {
       `This is the state at ${clock(run.end)}.`,
     ];
   if (data.rounds)
-    return [['The nodes have sent no events.'], 'Nodes of earlier releases cannot send them. So this page shows answers and faults only.'];
+    return [['The nodes have sent no events.'], 'Only a client that may read all keys gets them. So this page shows answers and faults only.'];
   return source.live
     ? [['Connecting to the nodes …'], 'If this takes long: “raftctl status” shows which nodes answer.']
     : [['Nothing happened in this recording.'], '“raftctl scenario ls” lists scenarios in which something does.'];

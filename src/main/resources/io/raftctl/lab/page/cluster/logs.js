@@ -193,7 +193,7 @@ async function fetchKeys(node) {
   const answer = await fetch('/v1/keys?node=' + encodeURIComponent(node.id), {signal: AbortSignal.timeout(4000)})
     .then(reply => (reply.ok ? reply.json() : null))
     .catch(() => null);
-  // A program behind --exec has no keys, and earlier releases lack the route.
+  // A program behind --exec has no keys.
   appliedKeys.set(node.id, {answer, applied: answer?.appliedIndex, dueAt: performance.now() + (answer ? 500 : 5000)});
   player.dirty = true;
 }

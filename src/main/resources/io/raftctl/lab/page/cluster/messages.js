@@ -30,7 +30,7 @@ function stepToRequest(way) {
 
 const candidateFields = ({term, node, last}) => ({term, candidateId: node, lastLogIndex: last[1], lastLogTerm: last[0]});
 
-/** The name and the arguments of each request. Nodes of raftctl 0.2 report neither `previous` nor `commit`. */
+/** The name and the arguments of each request. */
 const RPCS = {
   entries: post => [
     'AppendEntries',
@@ -38,7 +38,7 @@ const RPCS = {
       term: post.term,
       leaderId: post.node,
       prevLogIndex: post.entries[0] - 1,
-      prevLogTerm: post.previous?.[0],
+      prevLogTerm: post.previous[0],
       entries: `[${sentEntries(post)}]`,
       leaderCommit: post.commit,
     },
@@ -61,7 +61,7 @@ function sentEntries({at, node, term, entries: [first, last]}) {
 /** Fields as text. A line may end only between two of them. */
 const fieldsText = fields =>
   Object.entries(fields)
-    .map(([name, value]) => `${name}\u00a0=\u00a0${value ?? 'not recorded'}`)
+    .map(([name, value]) => `${name}\u00a0=\u00a0${value}`)
     .join(', ');
 
 /** The description of a request with its reply, whichever of the two is chosen. */
@@ -105,7 +105,7 @@ function aboutAcceptance(reply, {end, entries: [first, last], previous, commit},
     committed = Math.min(commit, last);
   return [
     loss ? say('message.replaced', {...reply, entries: range(...loss.entries)}) : say('message.accepted', reply),
-    first > 1 && termAt(found, first - 1) === previous?.[0] && say('message.matches'),
+    first > 1 && termAt(found, first - 1) === previous[0] && say('message.matches'),
     committed > found.commit && say('message.commits', {commit: committed}),
   ];
 }

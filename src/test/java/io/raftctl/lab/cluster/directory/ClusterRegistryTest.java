@@ -77,7 +77,6 @@ class ClusterRegistryTest {
     write(lost, "dead", temporary.resolve("raftctl-dead-1"), ENDED, true);
     Files.createDirectories(temporary.resolve("raftctl-dead-1/node-1/log"));
     write(lost, "alive", temporary.resolve("raftctl-alive-1"), ourselves, true);
-    write(lost, "failed", temporary.resolve("raftctl-failed-1"), null, true);
     write(lost, "kept", temporary.resolve("raftctl-kept-1"), ENDED, false);
     write(lost, "other", temporary.resolve("other-1"), ENDED, true);
     Files.createDirectories(temporary.resolve("raftctl-about-to-start-1"));
@@ -92,7 +91,6 @@ class ClusterRegistryTest {
       assertThat(left.map(it -> it.getFileName().toString()))
           .containsExactlyInAnyOrder(
               "raftctl-alive-1",
-              "raftctl-failed-1",
               "raftctl-kept-1",
               "other-1",
               "raftctl-about-to-start-1",

@@ -32,19 +32,19 @@ class ClusterObserverTest {
     }
   }
 
-  /// A node of release 0.1.0, which does not report the term of its last entry.
+  /// A node whose last entry is of its own term.
   private String node(String id, String role, long term, long lastIndex) throws IOException {
-    return node(id, role, term, lastIndex, "");
+    return node(id, role, term, lastIndex, term);
   }
 
-  private String node(String id, String role, long term, long lastIndex, String otherFields)
+  private String node(String id, String role, long term, long lastIndex, long lastTerm)
       throws IOException {
     String status =
         """
         {"cluster":"c","id":"%s","role":"%s","term":%d,"leader":"1","commitIndex":%4$d,\
-        "appliedIndex":%4$d,"lastIndex":%4$d,%5$s"blocked":false,"blockedLinks":[]}
+        "appliedIndex":%4$d,"lastIndex":%4$d,"lastTerm":%5$d,"blocked":false,"blockedLinks":[]}
         """
-            .formatted(id, role, term, lastIndex, otherFields);
+            .formatted(id, role, term, lastIndex, lastTerm);
     ScriptedNode node =
         ScriptedNode.start(
             request ->
@@ -93,9 +93,9 @@ class ClusterObserverTest {
   /// Node 1 was cut off and has not noticed it yet. Node 3 has voted after a later leader failed.
   @Test
   void membersComeFromTheNewestLog() throws Exception {
-    running.put("1", node("1", "leader", 2, 9, "\"lastTerm\":2,"));
-    running.put("2", node("2", "follower", 3, 8, "\"lastTerm\":3,"));
-    running.put("3", node("3", "follower", 4, 12, "\"lastTerm\":2,"));
+    running.put("1", node("1", "leader", 2, 9, 2));
+    running.put("2", node("2", "follower", 3, 8, 3));
+    running.put("3", node("3", "follower", 4, 12, 2));
     for (String id : running.keySet()) {
       members.put(id, members("", id + " voter a:1"));
     }

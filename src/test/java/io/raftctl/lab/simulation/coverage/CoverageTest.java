@@ -75,12 +75,4 @@ class CoverageTest {
         .contains(Mark.MESSAGE_LOST)
         .doesNotContain(Mark.CUT_RING, Mark.DISK_LOST);
   }
-
-  @Test
-  void reportsHaveTheWordsOfEarlierReleases() {
-    assertThat(List.of(Mark.LEADER_STEPPED_DOWN, Mark.PRE_CANDIDATE_YIELDS, Mark.LEADER_DEPOSED))
-        .extracting(Mark::word)
-        .containsExactly("leader-unheard", "canvasser-yields", "leader-deposed");
-    assertThat(Mark.REQUEST_FORWARDED.word()).isEqualTo("request-passed-on");
-  }
 }

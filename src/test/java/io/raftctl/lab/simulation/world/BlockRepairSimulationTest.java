@@ -84,7 +84,7 @@ class BlockRepairSimulationTest {
   void sealBlocks() {
     world.useStore();
     for (SimulatedNode node : world.machines()) {
-      node.install(FormatVersion.NEWEST);
+      node.limitFormats(FormatVersion.NEWEST);
       node.start();
     }
     await(world, () -> world.anyLeader().isPresent());

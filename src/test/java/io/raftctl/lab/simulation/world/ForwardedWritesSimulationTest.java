@@ -31,11 +31,11 @@ class ForwardedWritesSimulationTest {
   private SimulatedNode follower;
   private SimulatedNode third;
 
-  private void start(int formats) {
+  private void start() {
     world = new World(1, MixedDirectories.config(3, true), RunObservers.none(), InjectedBug.NONE);
     world.useStore();
     for (SimulatedNode node : world.machines()) {
-      node.install(formats);
+      node.limitFormats(FormatVersion.NEWEST);
       node.start();
     }
     await(world, () -> world.anyLeader().isPresent());
@@ -82,7 +82,7 @@ class ForwardedWritesSimulationTest {
 
   @Test
   void writeThatTheLeaderNeverGotIsRetried() {
-    start(FormatVersion.RELEASE_0_7);
+    start();
 
     var put = put();
     leader.crash();
@@ -92,7 +92,7 @@ class ForwardedWritesSimulationTest {
 
   @Test
   void committedWriteIsAnsweredFromTheOwnLog() {
-    start(FormatVersion.RELEASE_0_7);
+    start();
 
     var put = put();
     await(world, () -> stored(leader) != null);
@@ -102,8 +102,60 @@ class ForwardedWritesSimulationTest {
   }
 
   @Test
+  void committedWriteIsAnsweredAfterAReset() {
+    start();
+
+    var put = put();
+    await(world, () -> stored(leader) != null);
+    world.network().reset(follower.id());
+
+    assertAppliedOnce(put);
+  }
+
+  @Test
+  void writeThatIsLostInAResetFailsWithinASecond() {
+    start();
+    world.network().cut(follower.id(), leader.id());
+    var put = put();
+    world.pass(SECOND / 20);
+    world.network().healAll();
+
+    world.network().reset(follower.id());
+    world.pass(SECOND);
+
+    assertThat(put).isCompletedExceptionally();
+    assertThat(SimulatedServices.problem(put.exceptionNow()).code())
+        .isEqualTo(ErrorCode.INDETERMINATE);
+    assertThat(leader.leads()).isTrue();
+    assertThat(stored(leader)).isNull();
+  }
+
+  @Test
+  void writeThatArrivesAfterAResetIsNotSentAgain() {
+    start();
+    world.network().delay(follower.id(), SECOND);
+    var put = put();
+    world.network().delay(follower.id(), 0);
+
+    world.network().reset(follower.id());
+
+    assertUnknownAndAppliedOnce(put);
+  }
+
+  @Test
+  void writeIsRetriedIfTheLeaderFailsAfterAReset() {
+    start();
+
+    var put = put();
+    world.network().reset(leader.id());
+    leader.crash();
+
+    assertAppliedOnce(put);
+  }
+
+  @Test
   void writeThatArrivesInALaterTermOfTheSameLeaderIsRefused() {
-    start(FormatVersion.RELEASE_0_7);
+    start();
     world.network().cut(leader.id(), follower.id());
     world.network().cut(third.id(), follower.id());
     transfer(leader, third);
@@ -120,7 +172,7 @@ class ForwardedWritesSimulationTest {
 
   @Test
   void writeThatMayBeInASnapshotIsNotRetried() {
-    start(FormatVersion.RELEASE_0_7);
+    start();
     long known = follower.raft().last().index();
 
     var put = put();
@@ -134,17 +186,6 @@ class ForwardedWritesSimulationTest {
     world.network().healAll();
     await(world, () -> stored(follower) != null);
     submit(third, "put filler x");
-
-    assertUnknownAndAppliedOnce(put);
-  }
-
-  @Test
-  void writeThatAnEarlierReleaseHasGotIsNotRetried() {
-    start(FormatVersion.RELEASE_0_6);
-
-    var put = put();
-    await(world, () -> stored(leader) != null);
-    leader.crash();
 
     assertUnknownAndAppliedOnce(put);
   }

@@ -9,16 +9,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.lab.simulation.client.SimulatedStranger;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.script.Action.DiskFault;
 import io.raftctl.lab.simulation.world.MixedDirectories.Directory;
 import io.raftctl.lab.simulation.world.MixedDirectories.Origin;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
 import io.raftctl.node.Lifecycle;
+import io.raftctl.node.Readiness;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.access.UserTable;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
 import io.raftctl.testing.CpuBound;
 import java.time.Duration;
 import java.util.Collections;
@@ -69,7 +76,7 @@ class LifecycleSimulationTest {
   }
 
   private static boolean isReady(SimulatedNode node) {
-    return node.running() && node.run().served.lifecycle().isReady(node.run().served.status());
+    return node.running() && Readiness.isReady(node.run().served);
   }
 
   private void awaitReady(List<SimulatedNode> nodes) {
@@ -133,6 +140,23 @@ class LifecycleSimulationTest {
             Lifecycle.State.AWAITING_VOTE,
             Lifecycle.State.SERVING);
     assertThat(world.safety().members().voters()).contains(lost.id());
+  }
+
+  @Test
+  void nodeIsNotReadyWhileItsLogHangs() {
+    start(Origin.FOUNDED);
+    SimulatedNode hanging = follower();
+    Bytes key = Bytes.wrap(new byte[1]);
+    Caller client = SimulatedServices.caller(ClientApi.ETCD, Duration.ofSeconds(20));
+    var _ =
+        leader().run().services().store().execute(client, Request.Put.of(key, key), Result.class);
+    await(world, () -> hanging.run().served.counters().syncRunsFor().isPositive());
+
+    hanging.disk().inject(new DiskFault.Hang(2 * PAUSE));
+    world.pass(PAUSE);
+
+    assertThat(Readiness.obstacle(hanging.run().served).orElseThrow()).contains("for its disk");
+    awaitReady(List.of(hanging));
   }
 
   @Test
@@ -294,7 +318,7 @@ class LifecycleSimulationTest {
             InjectedBug.NONE);
     world.useStore();
     List<SimulatedNode> founders = world.machines().subList(0, 3);
-    founders.forEach(SimulatedNode::upgrade);
+    world.limitFormats(FormatVersion.NEWEST);
     founders.forEach(SimulatedNode::start);
     awaitReady(founders);
     SimulatedNode lost = founders.getLast();

@@ -57,7 +57,7 @@ final class MixedDirectories {
     GROWN,
     /// Its nodes were recovered from the data of another cluster.
     RESTORED,
-    /// The first release has written all directories, and the newest one starts on them.
+    /// All directories were written in the first formats, before a stop of all nodes.
     UPGRADED
   }
 
@@ -127,7 +127,7 @@ final class MixedDirectories {
         config(origin == Origin.GROWN ? 1 : 3, hasSnapshots && origin != Origin.RESTORED);
     World world = new World(seed, config, RunObservers.none(), InjectedBug.NONE);
     int formats = origin == Origin.UPGRADED ? FormatVersion.FIRST : FormatVersion.NEWEST;
-    world.machines().forEach(node -> node.install(formats));
+    world.limitFormats(formats);
     return origin == Origin.RESTORED ? recover(world, seed) : world;
   }
 
@@ -143,7 +143,7 @@ final class MixedDirectories {
         new World(seed + 7, config(3, hasSnapshots), RunObservers.none(), InjectedBug.NONE);
     LogOptions options = new LogOptions(4 << 10, Runnable::run);
     for (SimulatedNode node : world.machines()) {
-      node.upgrade();
+      node.limitFormats(FormatVersion.NEWEST);
       try (Survivor data = Survivor.open(leader.storage(), 0)) {
         data.recoverInto(
             new Restore(

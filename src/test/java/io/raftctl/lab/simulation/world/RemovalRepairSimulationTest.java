@@ -29,7 +29,7 @@ class RemovalRepairSimulationTest {
   @Test
   void entryIsFetchedFromTheNodeThatIsBeingRemoved() {
     for (SimulatedNode node : world.machines()) {
-      node.install(FormatVersion.NEWEST);
+      node.limitFormats(FormatVersion.NEWEST);
       node.start();
     }
     await(world, () -> world.anyLeader().isPresent());

@@ -12,6 +12,7 @@ import io.raftctl.lab.simulation.world.MixedDirectories.Directory;
 import io.raftctl.lab.simulation.world.MixedDirectories.Origin;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.EntryId;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Soak;
@@ -235,7 +236,7 @@ class WrongDirectoriesTest {
       World world =
           new World(
               run / 60, MixedDirectories.config(3, false), RunObservers.none(), InjectedBug.NONE);
-      world.machines().forEach(SimulatedNode::upgrade);
+      world.limitFormats(FormatVersion.NEWEST);
       world.machines().stream().limit(run < 60 ? 2 : 3).forEach(SimulatedNode::start);
       SimulatedNode victim = world.machines().get(run % 3);
       victim.storage().crashAfter(1 + run / 3 % 20);

@@ -14,13 +14,13 @@ class RequestNemesisTest {
     assertThat(RequestNemesis.choose(null, false)).containsExactly(Fault.PARTITION);
     assertThat(RequestNemesis.choose(null, true))
         .containsExactly(Fault.PARTITION, Fault.DISK, Fault.CLOCK);
-    assertThat(RequestNemesis.choose("block", true)).containsExactly(Fault.PARTITION);
+    assertThat(RequestNemesis.choose("partition", true)).containsExactly(Fault.PARTITION);
     assertThat(RequestNemesis.choose("clock,partition", true))
         .containsExactly(Fault.CLOCK, Fault.PARTITION);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"kill", "pause", "restart", "membership", "partition,kill", "replace"})
+  @ValueSource(strings = {"kill", "pause", "restart", "membership", "partition,kill"})
   void faultsOfProcessesAreRefused(String words) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RequestNemesis.choose(words, true))

@@ -1,9 +1,8 @@
-package io.raftctl.lab.script;
+package io.raftctl.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.api.ClusterException;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +22,13 @@ class TimesTest {
   })
   void scriptsMayUseEachUnit(String text, Duration time) throws Exception {
     assertThat(Times.of(text)).isEqualTo(time);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0.001ms", "20000, 20ms", "1234567, 1234.567ms", "2000000, 2000ms"})
+  void millisecondsKeepEachMicrosecond(long micros, String text) {
+    assertThat(Times.millisText(micros)).isEqualTo(text);
+    assertThat(Times.of(text)).isEqualTo(Duration.ofNanos(micros * 1000));
   }
 
   @ParameterizedTest

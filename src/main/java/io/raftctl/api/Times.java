@@ -1,6 +1,5 @@
-package io.raftctl.lab.script;
+package io.raftctl.api;
 
-import io.raftctl.api.ClusterException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -58,9 +57,13 @@ public final class Times {
 
   /// Uses seconds for whole seconds.
   public static String text(Duration time) {
-    BigDecimal millis = BigDecimal.valueOf(time.toNanos(), 6);
     return time.toNanos() % 1_000_000_000 == 0
         ? time.toSeconds() + "s"
-        : millis.stripTrailingZeros().toPlainString() + "ms";
+        : millisText(time.toNanos() / 1000);
+  }
+
+  /// Always uses milliseconds, as the simulator does: `20ms`, `0.5ms`, `1234.567ms`.
+  public static String millisText(long micros) {
+    return BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString() + "ms";
   }
 }
