@@ -631,8 +631,8 @@ function _picocli_raftctl_node() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--rejoin' '--faults' '--packets' '--insecure' '--strict-auth'"
-  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--log-level' '--log-format' '--ready-file'"
+  local flag_opts="'-h' '--help' '--rejoin' '--bootstrap-majority' '--faults' '--packets' '--insecure'"
+  local arg_opts="'-o' '--output' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-host' '--tls-mode' '--tls-min-version' '--log-level' '--log-format' '--ready-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
   local MODE_option_args=("accept" "prefer" "require") # --tls-mode values
@@ -646,6 +646,12 @@ function _picocli_raftctl_node() {
     '-o'|'--output')
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
     '--tls-ca')
@@ -714,6 +720,9 @@ function _picocli_raftctl_node() {
       return $?
       ;;
     '--exec-timeout')
+      return
+      ;;
+    '--tls-host')
       return
       ;;
     '--tls-mode')
@@ -833,7 +842,7 @@ function _picocli_raftctl_submit() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -849,6 +858,12 @@ function _picocli_raftctl_submit() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -902,7 +917,7 @@ function _picocli_raftctl_get() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix' '--keys-only' '--raw' '--take'"
-  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--ttl' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--ttl' '--consistency' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
@@ -939,6 +954,12 @@ function _picocli_raftctl_get() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -998,7 +1019,7 @@ function _picocli_raftctl_put() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--if-absent'"
-  local arg_opts="'-o' '--output' '--file' '--if-revision' '--ttl' '--lease' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--file' '--if-revision' '--ttl' '--lease' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1029,6 +1050,12 @@ function _picocli_raftctl_put() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1088,7 +1115,7 @@ function _picocli_raftctl_del() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1104,6 +1131,12 @@ function _picocli_raftctl_del() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1163,7 +1196,7 @@ function _picocli_raftctl_cas() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1179,6 +1212,12 @@ function _picocli_raftctl_cas() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1238,7 +1277,7 @@ function _picocli_raftctl_incr() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file' '--ttl'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file' '--ttl'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1254,6 +1293,12 @@ function _picocli_raftctl_incr() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1316,7 +1361,7 @@ function _picocli_raftctl_keys() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--consistency' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
@@ -1338,6 +1383,12 @@ function _picocli_raftctl_keys() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1391,7 +1442,7 @@ function _picocli_raftctl_outcome() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--cancel'"
-  local arg_opts="'-o' '--output' '--since' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--since' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1410,6 +1461,12 @@ function _picocli_raftctl_outcome() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1463,7 +1520,7 @@ function _picocli_raftctl_export() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--env'"
-  local arg_opts="'-o' '--output' '--allow' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--allow' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1482,6 +1539,12 @@ function _picocli_raftctl_export() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1535,7 +1598,7 @@ function _picocli_raftctl_import() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--dry-run'"
-  local arg_opts="'-o' '--output' '--prefix' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--prefix' '--leased' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1549,11 +1612,20 @@ function _picocli_raftctl_import() {
     '--prefix')
       return
       ;;
+    '--leased')
+      return
+      ;;
     '-e'|'--endpoints')
       return
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1614,7 +1686,7 @@ function _picocli_raftctl_txn() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1630,6 +1702,12 @@ function _picocli_raftctl_txn() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1683,7 +1761,7 @@ function _picocli_raftctl_watch() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix' '--initial' '--batch'"
-  local arg_opts="'-o' '--output' '--from' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--from' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1702,6 +1780,12 @@ function _picocli_raftctl_watch() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1761,7 +1845,7 @@ function _picocli_raftctl_history() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1777,6 +1861,12 @@ function _picocli_raftctl_history() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1836,7 +1926,7 @@ function _picocli_raftctl_compact() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1852,6 +1942,12 @@ function _picocli_raftctl_compact() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1905,7 +2001,7 @@ function _picocli_raftctl_lease() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--once'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1921,6 +2017,12 @@ function _picocli_raftctl_lease() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -1980,7 +2082,7 @@ function _picocli_raftctl_ttl() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1996,6 +2098,12 @@ function _picocli_raftctl_ttl() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2055,7 +2163,7 @@ function _picocli_raftctl_lock() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--wait' '-E' '--conflict-exit-code' '--ttl' '--on-lost' '--grace' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--wait' '-E' '--conflict-exit-code' '--ttl' '--on-lost' '--grace' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
@@ -2089,6 +2197,12 @@ function _picocli_raftctl_lock() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2142,7 +2256,7 @@ function _picocli_raftctl_elect() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--observe'"
-  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '--grace' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '--grace' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
@@ -2173,6 +2287,12 @@ function _picocli_raftctl_elect() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2226,7 +2346,7 @@ function _picocli_raftctl_status() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--watch' '--wide'"
-  local arg_opts="'-o' '--output' '--interval' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--interval' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2245,6 +2365,12 @@ function _picocli_raftctl_status() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2298,7 +2424,7 @@ function _picocli_raftctl_prompt() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2314,6 +2440,12 @@ function _picocli_raftctl_prompt() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2367,7 +2499,7 @@ function _picocli_raftctl_wait() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2383,6 +2515,12 @@ function _picocli_raftctl_wait() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2436,7 +2574,7 @@ function _picocli_raftctl_explain() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--check'"
-  local arg_opts="'-o' '--output' '--from' '--at' '--save' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--from' '--at' '--save' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2464,6 +2602,12 @@ function _picocli_raftctl_explain() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2523,7 +2667,7 @@ function _picocli_raftctl_du() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--depth' '--separator' '--limit' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--depth' '--separator' '--limit' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2548,6 +2692,12 @@ function _picocli_raftctl_du() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2601,7 +2751,7 @@ function _picocli_raftctl_log() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--follow' '--all'"
-  local arg_opts="'-o' '--output' '--from' '--node' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--from' '--node' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2623,6 +2773,12 @@ function _picocli_raftctl_log() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2686,7 +2842,7 @@ function _picocli_raftctl_loglevel() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2702,6 +2858,12 @@ function _picocli_raftctl_loglevel() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2764,7 +2926,7 @@ function _picocli_raftctl_leader() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2780,6 +2942,12 @@ function _picocli_raftctl_leader() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2842,7 +3010,7 @@ function _picocli_raftctl_member() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2858,6 +3026,12 @@ function _picocli_raftctl_member() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -2920,7 +3094,7 @@ function _picocli_raftctl_cert() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--client'"
-  local arg_opts="'-o' '--output' '--dir' '--host' '--role' '--days'"
+  local arg_opts="'-o' '--output' '--dir' '--secret-file' '--host' '--role' '--days'"
   local FORMAT_option_args=("text" "json") # --output values
   local ROLE_option_args=("read" "write" "operate" "break" "metrics") # --role values
 
@@ -2938,6 +3112,12 @@ function _picocli_raftctl_cert() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
     '--host')
       return
       ;;
@@ -2950,7 +3130,7 @@ function _picocli_raftctl_cert() {
       return
       ;;
   esac
-  local ACTION_pos_param_args=("init" "issue" "ls" "renew") # 0-0 values
+  local ACTION_pos_param_args=("secret" "ca" "init" "issue" "ls" "renew") # 0-0 values
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
@@ -2974,7 +3154,7 @@ function _picocli_raftctl_token() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--role' '--prefix' '--name' '--expires' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--role' '--prefix' '--name' '--expires' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ROLE_option_args=("read" "write" "operate" "break" "metrics") # --role values
 
@@ -3005,6 +3185,12 @@ function _picocli_raftctl_token() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -3343,7 +3529,7 @@ function _picocli_raftctl_block() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--from' '--to' '--for' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--from' '--to' '--for' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -3368,6 +3554,12 @@ function _picocli_raftctl_block() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -3427,7 +3619,7 @@ function _picocli_raftctl_unblock() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--all'"
-  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -3449,6 +3641,12 @@ function _picocli_raftctl_unblock() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'
@@ -3508,7 +3706,7 @@ function _picocli_raftctl_snapshot() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--stale' '--keep-revision' '--drop-tokens'"
-  local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '--format' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '--format' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("raftctl" "etcd") # --format values
 
@@ -3542,6 +3740,12 @@ function _picocli_raftctl_snapshot() {
       ;;
     '--timeout')
       return
+      ;;
+    '--secret-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--tls-ca')
       local IFS=$'\n'

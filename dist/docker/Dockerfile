@@ -28,6 +28,7 @@ RUN ln -s /opt/raftctl-*/bin/raftctl /usr/local/bin/raftctl && raftctl --version
 
 USER raftctl
 WORKDIR /data
+# Other hosts can reach these ports, so a node needs RAFTCTL_SECRET_FILE, or --insecure.
 ENV RAFTCTL_LISTEN=0.0.0.0:8080 \
     RAFTCTL_HTTP=0.0.0.0:9090 \
     RAFTCTL_DATA_DIR=/data \
@@ -39,7 +40,7 @@ VOLUME /data
 # this, and a JVM a hundred times as long. A node answers only after it has loaded its data, which may take
 # minutes. The start period ends with the first answer.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=1h CMD ["bash", "-c", \
-  "exec 3<>/dev/tcp/127.0.0.1/${RAFTCTL_HTTP##*:} || exit 1; [ -z \"$RAFTCTL_TLS_CERT\" ] || exit 0; printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$code\" = 200 ]"]
+  "exec 3<>/dev/tcp/127.0.0.1/${RAFTCTL_HTTP##*:} || exit 1; [ -z \"$RAFTCTL_TLS_CERT$RAFTCTL_SECRET_FILE\" ] || exit 0; printf 'GET /livez HTTP/1.0\\r\\n\\r\\n' >&3 && read -r _ code _ <&3 && [ \"$code\" = 200 ]"]
 
 # The launcher hands over to java by exec: the node is process 1 and gets the engine's SIGTERM itself.
 ENTRYPOINT ["raftctl"]

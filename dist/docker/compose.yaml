@@ -19,6 +19,8 @@ x-node: &node
     dockerfile: ../../dist/docker/Dockerfile
     args:
       BASE: ${BASE:-debian:stable-slim}
+  # This demo has no TLS, so its ports are published on loopback only.
+  command: [node, --insecure]
   # With NET_ADMIN a node can drop its own packets. It needs no other capability.
   cap_drop: [ALL]
   cap_add: [NET_ADMIN]

@@ -1,11 +1,13 @@
-# A cluster of three nodes: kubectl apply -f raftctl.yaml
+# A cluster of three nodes with TLS:
+#
+#   raftctl cert secret
+#   kubectl create secret generic raftctl --from-file=certs/cluster.secret
+#   kubectl apply -f raftctl.yaml
 #
 # Push the image of dist/docker/ to a registry that the cluster reads, and write its name into this
 # file. Each pod is a node with a volume of its own, and the pod's name is its id. The headless service
 # gives each pod a host name, by which its peers reach it.
 # To change the number of nodes, follow docs/operate/docker.md: the members have to change first.
-# That page also has the steps for TLS, with which all probes need `scheme: HTTPS`.
-# Blocking is off, because everybody who reaches the operator port of a pod could cut off its node.
 apiVersion: v1
 kind: Service
 metadata:
@@ -76,20 +78,28 @@ spec:
               value: raftctl-0=raftctl-0.raftctl:8080,raftctl-1=raftctl-1.raftctl:8080,raftctl-2=raftctl-2.raftctl:8080
             - name: RAFTCTL_ENDPOINTS
               value: raftctl-0.raftctl:8080,raftctl-1.raftctl:8080,raftctl-2.raftctl:8080
+            # The node issues its certificate from this file, and commands in the pod are administrators.
+            - {name: RAFTCTL_SECRET_FILE, value: /secret/cluster.secret}
+            # The names by which clients in other namespaces, or of the whole service, reach the pod.
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            - name: RAFTCTL_TLS_HOST
+              value: raftctl,raftctl.$(NAMESPACE),raftctl.$(NAMESPACE).svc,raftctl.$(NAMESPACE).svc.cluster.local,*.raftctl.$(NAMESPACE).svc,*.raftctl.$(NAMESPACE).svc.cluster.local
             # Not the root of the volume, because some file systems have a folder lost+found there.
             - {name: RAFTCTL_DATA_DIR, value: /data/node}
             # A pod that has lost its volume returns under its name, and gets the data from the others.
             - {name: RAFTCTL_REJOIN, value: "yes"}
           # A node answers only after it has loaded its data, which may take minutes. It has an hour.
           startupProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: HTTPS}
             periodSeconds: 5
             failureThreshold: 720
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: http, scheme: HTTPS}
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: http, scheme: HTTPS}
             periodSeconds: 5
           resources:
             requests: {cpu: 100m, memory: 512Mi}
@@ -99,6 +109,10 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: secret, mountPath: /secret, readOnly: true}
+      volumes:
+        - name: secret
+          secret: {secretName: raftctl, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

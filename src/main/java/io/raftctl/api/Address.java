@@ -1,9 +1,11 @@
 package io.raftctl.api;
 
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The address of a node, written as `HOST:PORT`, with an IPv6 host in brackets.
@@ -79,6 +81,13 @@ public record Address(String host, int port) {
     } catch (IllegalArgumentException e) {
       return null;
     }
+  }
+
+  /// The first address among URLs such as `http://10.0.0.1:2379` that a client can connect to.
+  public static Optional<Address> ofFirstUrl(List<String> urls) {
+    return urls.stream()
+        .flatMap(url -> Stream.ofNullable(endpointOrNull(url.replaceAll("^https?://|/$", ""))))
+        .findFirst();
   }
 
   /// Whether both addresses are equal, regardless of their spelling: upper case, `localhost`, or

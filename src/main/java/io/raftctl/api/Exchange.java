@@ -206,7 +206,7 @@ public final class Exchange {
       SSLException failure = TlsFailure.in(e);
       String distrust =
           failure != null && TlsFailure.isPlainText(failure)
-              ? "connect without TLS: leave out --tls-ca and RAFTCTL_TLS_CA"
+              ? "connect without TLS: leave out --secret-file, --tls-ca and their variables"
               : TlsFailure.isDistrust(e) ? "'raftctl cert ls' lists certificates" : null;
       result.complete(
           distrust == null

@@ -22,7 +22,15 @@ record ClusterOptions(Map<String, String> values) {
   private static final String TOKEN = "--token-file";
 
   private static final List<String> NAMES =
-      List.of(ENDPOINTS, "--tls-ca", "--tls-cert", "--tls-key", TOKEN, "--user", "--password-file");
+      List.of(
+          ENDPOINTS,
+          "--secret-file",
+          "--tls-ca",
+          "--tls-cert",
+          "--tls-key",
+          TOKEN,
+          "--user",
+          "--password-file");
 
   /// Commands that messages recommend because of the present token. They need another one. If a
   /// message names the id of a token to revoke, that is not the present one.

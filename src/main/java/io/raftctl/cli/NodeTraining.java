@@ -214,7 +214,8 @@ final class NodeTraining {
         data.resolve("node-" + index),
         snapshotBytes,
         data.resolve("ready-" + index),
-        EtcdSettings.ofNode(HISTORY_BYTES, false),
+        EtcdSettings.ofNode(HISTORY_BYTES),
+        false,
         false);
   }
 

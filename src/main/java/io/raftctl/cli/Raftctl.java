@@ -47,6 +47,7 @@ public final class Raftctl {
           "--timeout",
           "-o",
           "--output",
+          "--secret-file",
           "--tls-ca",
           "--tls-cert",
           "--tls-key",

@@ -13,9 +13,11 @@ import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
+import io.raftctl.security.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -83,9 +85,19 @@ final class TrainCacheCommand extends Subcommand {
     try (LocalCluster cluster =
         LocalCluster.start(
             plan, registry, JavaNodeProgram.small(), ClusterCertificates.preparation(tls))) {
+      if (tls) {
+        trainForSecretFile(cluster.endpoints().getFirst(), data);
+      }
       TypicalCommands.run(
           TypicalCommands.quiet(cluster.endpoints().getFirst(), data)
               .withCertificates(cluster.credentials().identity()));
     }
+  }
+
+  private static void trainForSecretFile(String endpoint, Path data) {
+    Path folder = data.resolve("cluster").resolve("tls");
+    Raftctl raftctl = new Raftctl(TypicalCommands.quiet(endpoint, data));
+    raftctl.run(List.of("cert", "secret", "--dir=" + folder));
+    raftctl.run(List.of("status", "--secret-file=" + folder.resolve(CertificateAuthority.SECRET)));
   }
 }

@@ -300,7 +300,7 @@ public final class AdminClient {
     try {
       return Survey.first(endpoints(), it -> it.id().equals(id), deadline.atMost(LOCATE_MAX));
     } catch (ClusterException e) {
-      String address = select(id, deadline).address();
+      String address = select(id, deadline).endpoint();
       Address usable = Address.endpointOrNull(address);
       if (usable == null) {
         throw ClusterException.unavailable(

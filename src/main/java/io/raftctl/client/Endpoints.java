@@ -2,10 +2,13 @@ package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.system.file.FileOwners;
 import io.raftctl.system.terminal.UserShell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -143,7 +147,10 @@ public record Endpoints(
             ? String.join(", ", messages)
             : "none of the %d addresses gave a valid answer; the last error: %s"
                 .formatted(all.size(), last.message());
-    return new Problem(last.code(), message, last.hint())
+    // A node that runs and refuses this client explains more than one that is down.
+    Problem cause =
+        reasons.stream().filter(it -> it.code() == ErrorCode.DENIED).findFirst().orElse(last);
+    return new Problem(cause.code(), message, cause.hint())
         .orHint(
             switch (source) {
               case DEFAULT_SOURCE -> nameOne();
@@ -172,8 +179,8 @@ public record Endpoints(
             running.add(found);
           }
         }
-      } catch (IOException e) {
-        // No local cluster was started here.
+      } catch (IOException | ClusterException e) {
+        // This user has started no local cluster here.
       }
     }
     return running.size() == 1 ? running.getFirst() : null;
@@ -254,9 +261,22 @@ public record Endpoints(
         throw new IOException(file + ": " + e.getMessage(), e);
       }
     }
+    if (all.isEmpty()) {
+      return null;
+    }
+    requireOwn(file);
     int slow = Math.max(1, cluster.getInt("slow", 1));
-    return all.isEmpty()
-        ? null
-        : new Endpoints(all, file.toString(), slow, null, ClientCredentials.NONE);
+    return new Endpoints(all, file.toString(), slow, null, ClientCredentials.NONE);
+  }
+
+  /// Refuses the file of another user's cluster. It could direct keys and values to any address,
+  /// and name any program or process.
+  public static void requireOwn(Path clusterFile) throws IOException {
+    Optional<String> owner = FileOwners.foreignOwner(clusterFile);
+    if (owner.isPresent()) {
+      throw ClusterException.local(
+          "%s belongs to the user %s, so it is not trusted".formatted(clusterFile, owner.get()),
+          "name the nodes with -e, run the command as that user, or use another directory");
+    }
   }
 }

@@ -115,11 +115,11 @@ final class Survey<T> implements AutoCloseable {
       ClusterStatus status = status(cutOff, Deadline.after(HINT_TIME_MAX));
       return Optional.ofNullable(status.leader())
           .flatMap(status::node)
-          .filter(leader -> leader.address() != null)
+          .filter(leader -> leader.endpoint() != null)
           .map(
               leader ->
                   "it is cut off from the leader, node %s, which -e %s reaches"
-                      .formatted(leader.id(), leader.address()))
+                      .formatted(leader.id(), leader.endpoint()))
           .orElse("");
     } catch (ClusterException e) {
       return "";

@@ -3,6 +3,7 @@ package io.raftctl.security;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.raftctl.system.file.LocalFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -12,9 +13,16 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECKey;
+import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,9 +58,12 @@ public final class CertificateAuthority {
   /// The validity of an authority.
   public static final Duration LIFE = Duration.ofDays(3650);
 
-  /// Certificates become valid this long before their creation, because the clocks of machines
-  /// differ a little.
-  private static final Duration BEFORE = Duration.ofMinutes(5);
+  /// The name of the secret file, which has the key and the certificate of the authority.
+  public static final String SECRET = "cluster.secret";
+
+  /// An authority becomes valid this long before its creation, and its certificates become valid
+  /// with it. So they work at once on a machine whose clock is behind.
+  private static final Duration BEFORE = Duration.ofDays(365);
 
   private static final int SERIAL_BITS = 120;
 
@@ -78,10 +89,11 @@ public final class CertificateAuthority {
 
   static CertificateAuthority create(Path folder, Duration valid) throws IOException {
     Files.createDirectories(folder);
+    LocalFiles.keepOutOfGit(folder);
     // The key alone may be kept elsewhere.
-    for (String end : List.of(".key", ".crt")) {
-      if (Files.exists(folder.resolve(NAME + end))) {
-        throw new FileAlreadyExistsException(folder.resolve(NAME + end).toString());
+    for (String file : List.of(NAME + ".key", NAME + ".crt", SECRET)) {
+      if (Files.exists(folder.resolve(file))) {
+        throw new FileAlreadyExistsException(folder.resolve(file).toString());
       }
     }
     KeyPair keys = newKeys();
@@ -91,17 +103,39 @@ public final class CertificateAuthority {
         List.of(
             Extension.create(Extension.basicConstraints, CRITICAL, new BasicConstraints(0)),
             Extension.create(Extension.keyUsage, CRITICAL, usage));
-    byte[] signed = sign(name, keys, name, keys, extensions, valid);
+    byte[] signed = sign(name, keys, name, keys, extensions, Validity.fromNow(valid));
     write(folder, NAME, signed, keys.getPrivate());
     return open(folder);
   }
 
-  /// Opens the authority in this folder.
+  /// Makes a new authority whose only file is the secret file. A second copy of the key would be
+  /// out of date once that file is replaced.
+  ///
+  /// @throws FileAlreadyExistsException if the folder has an authority
+  public static Path createSecret(Path folder) throws IOException {
+    Path file = create(folder).writeSecret();
+    Files.delete(folder.resolve(NAME + ".key"));
+    Files.delete(folder.resolve(NAME + ".crt"));
+    return file;
+  }
+
+  /// Opens the authority in this folder: that of the secret file, if there is one.
   ///
   /// @throws IOException if there is none, or its files are unusable, with the reason in one line
   public static CertificateAuthority open(Path folder) throws IOException {
-    Path certificates = folder.resolve(NAME + ".crt");
-    Path key = folder.resolve(NAME + ".key");
+    Path secret = folder.resolve(SECRET);
+    return Files.exists(secret)
+        ? open(folder, secret, secret)
+        : open(folder, folder.resolve(NAME + ".crt"), folder.resolve(NAME + ".key"));
+  }
+
+  /// Opens the authority whose key is the first one in a secret file.
+  static CertificateAuthority ofSecret(Path file) throws IOException {
+    return open(file.resolveSibling("."), file, file);
+  }
+
+  private static CertificateAuthority open(Path folder, Path certificates, Path key)
+      throws IOException {
     List<X509Certificate> all = PemFile.certificates(certificates);
     PrivateKey own = PemFile.key(key);
     // While one authority replaces another, the file has the certificates of both.
@@ -114,12 +148,57 @@ public final class CertificateAuthority {
         "the key in %s does not belong to a certificate in %s".formatted(key, certificates));
   }
 
+  /// Whether this is a CA, and not the certificate of a node or a client.
+  boolean maySign() {
+    return certificate.getBasicConstraints() >= 0;
+  }
+
+  /// Writes the secret file into the folder, with all certificates that the folder trusts.
+  public Path writeSecret() throws IOException {
+    Path file = folder.resolve(SECRET);
+    String text = pem("PRIVATE KEY", key.getEncoded()) + trustedIn(folder.resolve(NAME + ".crt"));
+    LocalFiles.rename(temporary(file, text), file);
+    return file;
+  }
+
+  /// The certificates in a file, in PEM format and without any key.
+  public static String trustedIn(Path file) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (X509Certificate trusted : PemFile.certificates(file)) {
+      try {
+        text.append(pem("CERTIFICATE", trusted.getEncoded()));
+      } catch (CertificateEncodingException e) {
+        throw new IOException(file + " has an unreadable certificate: " + e.getMessage(), e);
+      }
+    }
+    return text.toString();
+  }
+
   /// Issues a certificate with a new key, and replaces an earlier one.
   ///
   /// @param file the name of the two files, without their ending
   /// @param names the names in the certificate
   public void issue(String file, CertifiedName names, Duration valid) throws IOException {
     KeyPair keys = newKeys();
+    write(folder, file, certify(keys, file, names, Instant.now().plus(valid)), keys.getPrivate());
+  }
+
+  /// Issues a certificate with a new key, which stay in memory.
+  KeyStore.PrivateKeyEntry issue(CertifiedName names, Instant end) throws IOException {
+    KeyPair keys = newKeys();
+    byte[] signed = certify(keys, names.commonName(), names, end);
+    try {
+      Certificate issued =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(signed));
+      return new KeyStore.PrivateKeyEntry(keys.getPrivate(), new Certificate[] {issued});
+    } catch (CertificateException e) {
+      throw new IOException("cannot sign a certificate: " + e.getMessage(), e);
+    }
+  }
+
+  private byte[] certify(KeyPair keys, String commonName, CertifiedName names, Instant end)
+      throws IOException {
     List<GeneralName> alternatives = new ArrayList<>();
     names.uris().forEach(it -> alternatives.add(uri(it)));
     names.hosts().forEach(it -> alternatives.add(host(it)));
@@ -136,7 +215,8 @@ public final class CertificateAuthority {
             Extension.create(Extension.subjectAlternativeName, !CRITICAL, holder));
     X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     KeyPair own = new KeyPair(certificate.getPublicKey(), key);
-    write(folder, file, sign(name(file), keys, issuer, own, extensions, valid), keys.getPrivate());
+    Validity validity = new Validity(certificate.getNotBefore().toInstant(), end);
+    return sign(name(commonName), keys, issuer, own, extensions, validity);
   }
 
   /// Makes a certificate that is signed with its own key, for servers and clients.
@@ -147,7 +227,11 @@ public final class CertificateAuthority {
         new GeneralNames(
             hosts.stream().map(CertificateAuthority::host).toArray(GeneralName[]::new));
     var names = Extension.create(Extension.subjectAlternativeName, !CRITICAL, holder);
-    write(certificate, key, sign(name, keys, name, keys, List.of(names), LIFE), keys.getPrivate());
+    write(
+        certificate,
+        key,
+        sign(name, keys, name, keys, List.of(names), Validity.fromNow(LIFE)),
+        keys.getPrivate());
   }
 
   private static GeneralName uri(String uri) {
@@ -176,21 +260,27 @@ public final class CertificateAuthority {
     }
   }
 
+  private record Validity(Instant begin, Instant end) {
+    static Validity fromNow(Duration valid) {
+      Instant now = Instant.now();
+      return new Validity(now.minus(BEFORE), now.plus(valid));
+    }
+  }
+
   private static byte[] sign(
       X500Name subject,
       KeyPair certified,
       X500Name issuer,
       KeyPair signer,
       List<Extension> extensions,
-      Duration valid)
+      Validity validity)
       throws IOException {
-    Instant now = Instant.now();
     X509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE),
-            Date.from(now.minus(BEFORE)),
-            Date.from(now.plus(valid)),
+            Date.from(validity.begin),
+            Date.from(validity.end),
             subject,
             certified.getPublic());
     try {
@@ -207,11 +297,21 @@ public final class CertificateAuthority {
           false,
           ids.createAuthorityKeyIdentifier(signer.getPublic()));
       return builder
-          .build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer.getPrivate()))
+          .build(
+              new JcaContentSignerBuilder(signatureAlgorithm(signer.getPrivate()))
+                  .build(signer.getPrivate()))
           .getEncoded();
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException("cannot sign a certificate: " + e.getMessage(), e);
     }
+  }
+
+  private static String signatureAlgorithm(PrivateKey key) {
+    return switch (key) {
+      case EdECKey edwards -> edwards.getParams().getName();
+      case RSAKey _ -> "SHA256withRSA";
+      default -> "SHA256withECDSA";
+    };
   }
 
   private static void write(Path folder, String name, byte[] certificate, PrivateKey key)
@@ -223,9 +323,9 @@ public final class CertificateAuthority {
   /// was, and a power failure leaves no empty file.
   private static void write(Path certificateFile, Path keyFile, byte[] certificate, PrivateKey key)
       throws IOException {
-    Path newKey = temporary(keyFile, "PRIVATE KEY", key.getEncoded());
+    Path newKey = temporary(keyFile, pem("PRIVATE KEY", key.getEncoded()));
     try {
-      Path newCertificate = temporary(certificateFile, "CERTIFICATE", certificate);
+      Path newCertificate = temporary(certificateFile, pem("CERTIFICATE", certificate));
       try {
         // Processes use the new files as soon as the certificate matches the key.
         LocalFiles.rename(newKey, keyFile);
@@ -238,11 +338,13 @@ public final class CertificateAuthority {
     }
   }
 
+  private static String pem(String type, byte[] content) {
+    return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+        .formatted(type, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content));
+  }
+
   /// Writes the content of a file beside it.
-  private static Path temporary(Path file, String type, byte[] content) throws IOException {
-    String text =
-        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-            .formatted(type, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content));
+  private static Path temporary(Path file, String text) throws IOException {
     Path written = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
     LocalFiles.createPrivate(written).close();
     try {
@@ -268,8 +370,8 @@ public final class CertificateAuthority {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.sorted().toList()) {
         String fileName = file.getFileName().toString();
-        if (fileName.endsWith(".crt")) {
-          String name = fileName.substring(0, fileName.length() - ".crt".length());
+        if (fileName.endsWith(".crt") || fileName.equals(SECRET)) {
+          String name = fileName.replaceFirst("\\.crt$", "");
           X509Certificate certificate = PemFile.certificates(file).getFirst();
           issued.add(
               new Issued(

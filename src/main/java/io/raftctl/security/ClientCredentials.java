@@ -19,13 +19,14 @@ public record ClientCredentials(
   private static final String AUTHORITIES = "RAFTCTL_TLS_CA";
   private static final String CERTIFICATE = "RAFTCTL_TLS_CERT";
   private static final String KEY = "RAFTCTL_TLS_KEY";
+  private static final String SECRET_FILE = "RAFTCTL_SECRET_FILE";
   private static final String TOKEN_FILE = "RAFTCTL_TOKEN_FILE";
   private static final String USER = "RAFTCTL_USER";
   private static final String PASSWORD_FILE = "RAFTCTL_PASSWORD_FILE";
 
   /// The environment variables that name the credentials of a client.
   public static final List<String> VARIABLES =
-      List.of(AUTHORITIES, CERTIFICATE, KEY, TOKEN_FILE, USER, PASSWORD_FILE);
+      List.of(AUTHORITIES, CERTIFICATE, KEY, SECRET_FILE, TOKEN_FILE, USER, PASSWORD_FILE);
 
   public static final ClientCredentials NONE = of(null);
 
@@ -75,7 +76,9 @@ public record ClientCredentials(
   ///
   /// @param environment the environment of the child, as inherited from this process
   public void passTo(Map<String, String> environment) {
-    TlsFiles files = identity == null ? null : identity.files();
+    Path secret = identity != null && identity.hasSecret() ? identity.files().authorities() : null;
+    put(environment, SECRET_FILE, secret);
+    TlsFiles files = identity == null || secret != null ? null : identity.files();
     put(environment, AUTHORITIES, files == null ? null : files.authorities());
     put(environment, CERTIFICATE, files == null ? null : files.certificate());
     put(environment, KEY, files == null ? null : files.key());

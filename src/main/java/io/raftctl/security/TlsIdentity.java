@@ -14,6 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The files may change at any time. New connections use their new content, at most a second later.
 /// If the new content is unusable, for example because only one of two files has been replaced, the
-/// old content stays in use.
+/// old content stays in use. A certificate from a [SecretFile] is renewed in the same way.
 public final class TlsIdentity {
   /// The version of TLS for outgoing connections. Ports may accept a lower one ([TlsVersion]).
   public static final String PROTOCOL = "TLSv1.3";
@@ -55,12 +56,22 @@ public final class TlsIdentity {
   ///
   /// @param version distinguishes it from earlier content
   /// @param chain the certificate of this process first; empty without one
+  /// @param issued null unless this process has issued its certificate
   record Content(
       int version,
       List<X509Certificate> chain,
       @Nullable PrivateKey key,
       List<X509Certificate> authorities,
-      List<FileState> states) {}
+      List<FileState> states,
+      SecretFile.@Nullable Issued issued) {
+    private static Content of(
+        int version,
+        SecretFile.Issued own,
+        List<X509Certificate> authorities,
+        List<FileState> states) {
+      return new Content(version, List.of(own.certificate()), own.key(), authorities, states, own);
+    }
+  }
 
   /// Changes when a file is written, replaced or made readable. The time alone would miss a new
   /// file that has the time of the old one.
@@ -82,6 +93,7 @@ public final class TlsIdentity {
   private record Observer(Runnable loaded, Consumer<String> failed) {}
 
   private final TlsFiles files;
+  private final @Nullable SecretFile secret;
   private final Consumer<String> log;
   private final X509ExtendedKeyManager keys = new OwnKeys(this);
   private final TrustedAuthorities trust = new TrustedAuthorities(this);
@@ -91,12 +103,14 @@ public final class TlsIdentity {
   private volatile Function<X509Certificate, @Nullable String> objection = _ -> null;
   private volatile Content content;
   private volatile Content previous;
-  private List<FileState> refused = List.of(); // Used by the thread that looks at the files.
+  private List<FileState> refused = List.of(); // Guarded by this.
 
-  private TlsIdentity(TlsFiles files, Consumer<String> log) throws IOException {
+  private TlsIdentity(TlsFiles files, @Nullable SecretFile secret, Consumer<String> log)
+      throws IOException {
     this.files = files;
+    this.secret = secret;
     this.log = log;
-    this.content = read(1);
+    this.content = read(1, Instant.now());
     this.previous = content;
     this.context = newContext();
   }
@@ -106,13 +120,24 @@ public final class TlsIdentity {
   /// @param log receives a line when changed files are in use, or cannot be used
   /// @throws IOException if a file is unusable, with the reason in one line
   public static TlsIdentity load(TlsFiles files, Consumer<String> log) throws IOException {
-    TlsIdentity identity = new TlsIdentity(files, log);
+    TlsIdentity identity = new TlsIdentity(files, null, log);
     identity.follow();
     return identity;
   }
 
-  private Content read(int version) throws IOException {
+  /// The same for a process that issues its own certificate.
+  public static TlsIdentity load(SecretFile secret, Consumer<String> log) throws IOException {
+    Path file = secret.path();
+    TlsIdentity identity = new TlsIdentity(new TlsFiles(file, file, file), secret, log);
+    identity.follow();
+    return identity;
+  }
+
+  private Content read(int version, Instant now) throws IOException {
     List<FileState> states = states();
+    if (secret != null) {
+      return Content.of(version, secret.issue(now), PemFile.certificates(secret.path()), states);
+    }
     List<X509Certificate> chain =
         files.certificate() == null ? List.of() : PemFile.certificates(files.certificate());
     PrivateKey key = files.key() == null ? null : PemFile.key(files.key());
@@ -122,7 +147,7 @@ public final class TlsIdentity {
               .formatted(files.key(), files.certificate()));
     }
     return new Content(
-        version, chain, key, List.copyOf(PemFile.certificates(files.authorities())), states);
+        version, chain, key, List.copyOf(PemFile.certificates(files.authorities())), states, null);
   }
 
   private List<FileState> states() throws IOException {
@@ -176,30 +201,33 @@ public final class TlsIdentity {
                 LockSupport.parkNanos(CHECK_NANOS);
                 TlsIdentity identity = followed.get();
                 if (identity != null) {
-                  identity.refresh();
+                  identity.refresh(Instant.now());
                 }
               }
             });
   }
 
-  /// Reads the files again if they have changed.
-  private void refresh() {
+  /// Renews an own certificate if that is due, and reads the files again if they have changed.
+  synchronized void refresh(Instant now) {
     List<FileState> states = List.of();
     try {
+      SecretFile.Issued renewed =
+          secret == null || content.issued == null ? null : secret.renew(content.issued, now);
+      if (renewed != null) {
+        use(Content.of(content.version + 1, renewed, content.authorities, content.states));
+      }
       states = states();
       if (states.equals(refused.isEmpty() ? content.states : refused)) {
         return;
       }
-      Content next = read(content.version + 1);
+      Content next = read(content.version + 1, now);
       String wrong = next.chain.isEmpty() ? null : objection.apply(next.chain.getFirst());
       if (wrong != null) {
         throw new IOException("%s is not for this node: %s".formatted(files.certificate(), wrong));
       }
       refused = List.of();
       observers.forEach(it -> it.loaded.run());
-      previous = content;
-      content = next;
-      forgetSessions();
+      use(next);
       log.accept("uses the changed certificates");
       if (!next.authorities.equals(previous.authorities)) {
         listeners.forEach(Runnable::run);
@@ -209,6 +237,17 @@ public final class TlsIdentity {
       log.accept("keeps using the old certificates: " + e.getMessage());
       observers.forEach(it -> it.failed.accept(String.valueOf(e.getMessage())));
     }
+  }
+
+  private void use(Content next) {
+    previous = content;
+    content = next;
+    forgetSessions();
+  }
+
+  /// Whether this process issues its own certificate from a [SecretFile].
+  public boolean hasSecret() {
+    return secret != null;
   }
 
   /// @param objection says why a new certificate must not replace the current one, or gives null

@@ -56,7 +56,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
       return;
     }
     try {
-      if (host != null && hasName(chain[0], host)) {
+      if (host != null && (hasName(chain[0], host) || isFellowNode(chain[0]))) {
         manager().checkServerTrusted(chain, type);
       } else {
         check.run(manager());
@@ -85,6 +85,11 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     return host.contains("_")
         ? CertifiedName.of(certificate).covers(host)
         : CertifiedName.listsExactly(certificate, host);
+  }
+
+  /// Holders of the secret file reach a node by any name, since each node could certify any name.
+  private boolean isFellowNode(X509Certificate certificate) {
+    return identity.hasSecret() && !CertifiedName.of(certificate).nodes().isEmpty();
   }
 
   private static void requireValidNow(X509Certificate certificate) throws CertificateException {

@@ -125,11 +125,12 @@ final class NodePorts {
       AccessControl allowed,
       PortTls tls) {
     try {
-      List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers);
+      boolean onlyMembers = peers != null && settings.etcd().isOfEtcdCommand();
+      List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers, onlyMembers);
       ClientPort port =
           ClientPort.bind(
               address,
-              routes.forClients(allowed, peers != null),
+              onlyMembers ? routes.forMembers(allowed) : routes.forClients(allowed),
               grpc,
               connections,
               io,

@@ -58,6 +58,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -201,7 +202,13 @@ public final class NodeServer implements AutoCloseable {
         new LocalMember(
             node,
             new LocalMember.Names(
-                settings.cluster(), settings.id(), knownMembers.members(), () -> attributes),
+                settings.cluster(),
+                settings.id(),
+                knownMembers.members(),
+                settings.etcd().isOfEtcdCommand()
+                    ? new ConcurrentSkipListMap<>()
+                    : knownMembers.members(),
+                () -> attributes),
             new LocalMember.Links(
                 control,
                 traffic,
@@ -241,7 +248,7 @@ public final class NodeServer implements AutoCloseable {
 
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(peering::greeting, settings.outgoing()),
+            new GrpcTransport.Sender(peering::greeting, peering::proofFor, settings.outgoing()),
             io,
             faults,
             traffic,
@@ -315,7 +322,7 @@ public final class NodeServer implements AutoCloseable {
 
   private PeerService peerService(LinkFaults faults, MessageCounts traffic) {
     return new PeerService(
-        peering::greeting,
+        peering::answerTo,
         peering.admission(),
         faults,
         traffic,

@@ -121,7 +121,7 @@ public final class NodeServices implements AutoCloseable {
                 ids,
                 scheme,
                 settings.learnersMax())
-            .all(settings.api().hasStrictAuth()));
+            .all());
     etcdMethods.addAll(
         new MaintenanceMethods(served, store, assembled.admin(), ids, settings).all());
   }
@@ -146,8 +146,11 @@ public final class NodeServices implements AutoCloseable {
   /// The services of gRPC for one port.
   ///
   /// @param peers takes the messages of other nodes; null on a port for clients only
-  public List<ServerServiceDefinition> grpc(AccessControl access, @Nullable PeerService peers) {
-    GrpcApi api = new GrpcApi(assembled.admin().served().node(), access, requirement, reports);
+  /// @param onlyMembers whether to refuse calls that no node has sent
+  public List<ServerServiceDefinition> grpc(
+      AccessControl access, @Nullable PeerService peers, boolean onlyMembers) {
+    GrpcApi api =
+        new GrpcApi(assembled.admin().served().node(), access, onlyMembers, requirement, reports);
     List<ServerServiceDefinition> all = new ArrayList<>();
     if (peers != null) {
       all.add(api.guard(peers.bindService(), true));

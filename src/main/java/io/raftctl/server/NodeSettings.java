@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param etcd the settings for clients of etcd
 /// @param rejoins whether the node may return under its id after it has lost its data directory, or
 ///   was rolled back
+/// @param bootstrapsWithMajority see [PeerSettings]
 public record NodeSettings(
     String cluster,
     NodeId id,
@@ -39,7 +40,8 @@ public record NodeSettings(
     long snapshotBytes,
     @Nullable Path readyFile,
     EtcdSettings etcd,
-    boolean rejoins) {
+    boolean rejoins,
+    boolean bootstrapsWithMajority) {
   private static final int TICKS_IN_A_HEARTBEAT = 5;
 
   /// A follower must get a heartbeat, and a candidate its votes, before the next election begins.
@@ -101,7 +103,8 @@ public record NodeSettings(
         id,
         members(),
         network.join,
-        etcd.isOfEtcdCommand());
+        etcd.isOfEtcdCommand(),
+        bootstrapsWithMajority);
   }
 
   /// The settings with which this node returns to its former cluster; null if the operator has to
@@ -120,7 +123,8 @@ public record NodeSettings(
             snapshotBytes,
             readyFile,
             etcd,
-            rejoins);
+            rejoins,
+            bootstrapsWithMajority);
   }
 
   /// The unit of the core's time. It is fine enough to spread elections, and coarse enough to cost

@@ -8,6 +8,7 @@ import static io.raftctl.security.ClientRole.WRITE;
 import static io.raftctl.server.http.HttpProblems.line;
 import static io.raftctl.server.http.RouteResponse.ok;
 import static io.raftctl.server.routes.Route.Trait.CROSS_ORIGIN;
+import static io.raftctl.server.routes.Route.Trait.MEMBERS_ONLY;
 import static io.raftctl.server.routes.Route.Trait.SHOWS_ALL_KEYS;
 import static io.raftctl.server.routes.Route.Trait.STORE;
 import static io.raftctl.server.routes.Route.Trait.TEXT;
@@ -103,17 +104,27 @@ final class RouteTable {
     return metrics;
   }
 
-  /// @param servesMembers whether other nodes use the port too
-  Routes forClients(AccessControl access, boolean servesMembers) {
+  /// The peer port of `raftctl etcd`. Members pass on the requests of the web UI and of `block`.
+  Routes forMembers(AccessControl access) {
+    List<Route> table = new ArrayList<>(own());
+    table.removeIf(route -> !isOfThePage(route) && !FOR_NEW_MEMBERS.contains(route.pattern()));
+    table.replaceAll(
+        route ->
+            route.with(FOR_NEW_MEMBERS.contains(route.pattern()) ? WITHOUT_USER : MEMBERS_ONLY));
+    table.add(version());
+    table.add(unknown().with(MEMBERS_ONLY));
+    return router(table, access);
+  }
+
+  private static boolean isOfThePage(Route route) {
+    return OF_THE_PAGE.stream().anyMatch(route.pattern()::endsWith);
+  }
+
+  Routes forClients(AccessControl access) {
     List<Route> table = new ArrayList<>(own());
     table.addAll(monitoring());
     if (settings.isOfEtcdCommand()) {
-      table.replaceAll(
-          route ->
-              route.role() == METRICS
-                      || (servesMembers && FOR_NEW_MEMBERS.contains(route.pattern()))
-                  ? route.with(WITHOUT_USER)
-                  : route);
+      table.replaceAll(route -> route.role() == METRICS ? route.with(WITHOUT_USER) : route);
     }
     StoreService store = assembled.store();
     if (store != null) {
@@ -126,10 +137,8 @@ final class RouteTable {
               blocking("DELETE /kv/*", WRITE, keys::delete).takes("prefix").with(STORE),
               blocking("GET /v1/usage", READ, new UsageRoute(store)::answer)
                   .takes("prefix", "depth", "limit", "separator"),
-              quick("GET /version", READ, () -> etcdVersion(store))
-                  .takesAny()
-                  .with(WITHOUT_USER, CROSS_ORIGIN)));
-      if (servesMembers || settings.api().hasGateway()) {
+              version()));
+      if (settings.api().hasGateway()) {
         for (String pattern : List.of("* /v3/*", "* /v3beta/*")) {
           // The method behind a path of the gateway checks the user and the role.
           table.add(
@@ -141,8 +150,14 @@ final class RouteTable {
     return router(table, access);
   }
 
-  private RouteResponse etcdVersion(StoreService store) {
-    String server = settings.version(store.localUsers());
+  private static Route version() {
+    return quick("GET /version", READ, RouteTable::etcdVersion)
+        .takesAny()
+        .with(WITHOUT_USER, CROSS_ORIGIN);
+  }
+
+  private static RouteResponse etcdVersion() {
+    String server = EtcdSettings.VERSION;
     String cluster = server.substring(0, server.lastIndexOf('.')) + ".0";
     return RouteResponse.json(
         200,
@@ -238,7 +253,7 @@ final class RouteTable {
     ToolRoutes tools = new ToolRoutes(served);
     MachineRoutes machine = new MachineRoutes(served.faults());
     List<Route> table = new ArrayList<>(own());
-    table.removeIf(route -> OF_THE_PAGE.stream().noneMatch(route.pattern()::endsWith));
+    table.removeIf(route -> !isOfThePage(route));
     table.addAll(
         List.of(
             blocking("GET /", null, login::show).takesAny(),

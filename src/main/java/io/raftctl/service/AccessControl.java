@@ -89,26 +89,10 @@ public final class AccessControl {
   private PermissionCheck permissionCheck(
       Credentials client, ClientRole needed, Permissions admitted) {
     return use -> {
-      Permissions now =
-          use == PermissionCheck.Use.RENEWAL
-              ? forRenewal(client, admitted)
-              : permissions(client, use == PermissionCheck.Use.NEW ? null : admitted);
+      Permissions now = permissions(client, use == PermissionCheck.Use.NEW ? null : admitted);
       now.require(needed);
       return now;
     };
-  }
-
-  private Permissions forRenewal(Credentials client, Permissions admitted) {
-    try {
-      return permissions(client, admitted);
-    } catch (RequestException refusal) {
-      boolean lacksLogin =
-          refusal.refusal() == EtcdError.USER_EMPTY || refusal.refusal() == EtcdError.INVALID_LOGIN;
-      if (!lacksLogin || identities.isStrict()) {
-        throw refusal;
-      }
-      return withoutAuth(client);
-    }
   }
 
   /// Admits a request that needs no user even with Auth on, such as a login or a probe.
@@ -148,6 +132,10 @@ public final class AccessControl {
         }
         token = null;
       }
+    }
+    CertifiedName holder = client.certificate();
+    if (holder != null) {
+      identities.refuseRemovedNode(holder);
     }
     if (!hasAuth) {
       return withoutAuth(client);

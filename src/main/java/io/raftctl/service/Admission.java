@@ -32,7 +32,6 @@ public final class Admission {
   private final @Nullable KeyValueStore store;
   private final int operationsMax;
   private final int requestBytesMax;
-  private final boolean compactionNeedsRoot;
 
   /// @param members the known addresses
   /// @param store null if a program is the state machine
@@ -43,14 +42,12 @@ public final class Admission {
       Map<NodeId, Address> members,
       @Nullable KeyValueStore store,
       int operationsMax,
-      int requestBytesMax,
-      boolean compactionNeedsRoot) {
+      int requestBytesMax) {
     this.node = node;
     this.members = members;
     this.store = store;
     this.operationsMax = operationsMax;
     this.requestBytesMax = requestBytesMax;
-    this.compactionNeedsRoot = compactionNeedsRoot;
   }
 
   Map<NodeId, Address> members() {
@@ -151,7 +148,7 @@ public final class Admission {
   }
 
   private void checkKeys(Caller caller, Request request) {
-    if (compactionNeedsRoot && request instanceof Request.Compact) {
+    if (request instanceof Request.Compact) {
       caller.permissions().requireRootIfUser();
     }
     // The keys of its lease decide about a revocation.

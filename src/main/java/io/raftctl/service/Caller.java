@@ -85,11 +85,6 @@ public record Caller(
     return with(api, permissionCheck.permissions(PermissionCheck.Use.RUNNING), permissionCheck);
   }
 
-  /// This caller as the client of a stream that renews leases.
-  public Caller renewing() {
-    return with(api, permissions, _ -> permissionCheck.permissions(PermissionCheck.Use.RENEWAL));
-  }
-
   public void requireRead(KeyRange keys) {
     if (!permissions.readable().covers(keys)) {
       throw outsideOfKeys();

@@ -2,14 +2,18 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
+import io.raftctl.api.Problem;
 import io.raftctl.node.Lifecycle;
 import io.raftctl.node.Node;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.request.KeySet;
+import io.raftctl.transport.RefusalKind;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -26,7 +30,6 @@ public final class Identities {
   private final Node node;
   private final LongSupplier clockMillis;
   private final Logins logins;
-  private final boolean isStrict;
   private final RoleKeys roleKeys = new RoleKeys();
 
   /// The permissions of the users at one revision of their table.
@@ -35,10 +38,7 @@ public final class Identities {
   private volatile Known known = new Known(0, Map.of());
 
   /// @param clockMillis the time since 1970
-  /// @param isStrict whether the renewal of a lease needs a user too
-  public Identities(
-      Node node, Logins.Lifetime loginLifetime, LongSupplier clockMillis, boolean isStrict) {
-    this.isStrict = isStrict;
+  public Identities(Node node, Logins.Lifetime loginLifetime, LongSupplier clockMillis) {
     this.node = node;
     this.clockMillis = clockMillis;
     this.logins = new Logins(loginLifetime, clockMillis);
@@ -46,19 +46,22 @@ public final class Identities {
 
   /// Computes the keys of changed roles from now on, before a request needs them. Otherwise the
   /// thread that serves the sockets would compute thousands of permissions at once.
-  public void start(Background background) {
-    prepare(background, 0);
+  ///
+  /// @param changed called soon after each change of the users, and after Auth is enabled
+  public void start(Background background, Runnable changed) {
+    prepare(background, UserTable.EMPTY, changed);
   }
 
-  private void prepare(Background background, long preparedRevision) {
+  private void prepare(Background background, UserTable prepared, Runnable changed) {
     UserTable table = users();
-    Runnable next = () -> prepare(background, table.revision());
-    if (table.revision() == preparedRevision) {
+    Runnable next = () -> prepare(background, table, changed);
+    if (table.revision() == prepared.revision() && table.isEnabled() == prepared.isEnabled()) {
       background.brieflyAfter(PREPARATION_INTERVAL, next);
     } else {
       background.soon(
           () -> {
             roleKeys.prepare(table);
+            changed.run();
             background.brieflyAfter(PREPARATION_INTERVAL, next);
           });
     }
@@ -66,10 +69,6 @@ public final class Identities {
 
   public Logins logins() {
     return logins;
-  }
-
-  boolean isStrict() {
-    return isStrict;
   }
 
   UserTable users() {
@@ -81,6 +80,16 @@ public final class Identities {
     Set<ClientRole> roles = certificate.roles();
     return Permissions.ofAllKeys(
         certificate.toString(), roles.isEmpty() ? Permissions.ALL.roles() : roles, "");
+  }
+
+  /// The certificate of a removed node allows nothing, until the node is added again.
+  void refuseRemovedNode(CertifiedName certificate) {
+    for (String id : certificate.nodes()) {
+      if (NodeId.isLegal(id) && node.status().isRemoved(new NodeId(id))) {
+        String reason = MembershipChange.refusalOfRemoved(new NodeId(id));
+        throw new RequestException(new Problem(ErrorCode.DENIED, reason, ""), RefusalKind.EXCLUDED);
+      }
+    }
   }
 
   Permissions ofToken(String token, boolean isPrivate) {

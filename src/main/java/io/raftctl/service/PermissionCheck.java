@@ -8,11 +8,8 @@ public interface PermissionCheck {
     /// A request begins, or a stream gets a new watch. A login must be valid.
     NEW,
 
-    /// A request goes on. Its login may have ended since it began.
-    RUNNING,
-
-    /// A lease is renewed. As in etcd, that needs no login.
-    RENEWAL
+    /// A request goes on, or a lease is renewed. Its login may have expired.
+    RUNNING
   }
 
   /// @throws RequestException if the credentials do not allow the request

@@ -88,6 +88,22 @@ public final class RequestException extends RuntimeException {
         "use raftctl or curl");
   }
 
+  /// The answer to a browser that uses a name which another site may control.
+  public static RequestException unknownHost() {
+    return new RequestException(
+        ErrorCode.DENIED,
+        "refused, because this host name may belong to another site (DNS rebinding)",
+        "use the node's IP address, localhost, the host of a member, or TLS");
+  }
+
+  /// The answer to a client at the peer port of `raftctl etcd`.
+  public static RequestException onlyMembers() {
+    return new RequestException(
+        ErrorCode.DENIED,
+        "this peer port serves only members",
+        "use a URL of --listen-client-urls");
+  }
+
   /// The answer of a node that has not caught up ([io.raftctl.node.Node#hasCaughtUp]).
   public static RequestException notCaughtUp() {
     return new RequestException(

@@ -107,9 +107,19 @@ public final class DataDirectory {
         requireUnused(disk, names);
         initialise(disk, TEMPORARY, fresh, options, _ -> {});
       }
-      return SegmentedLog.open(disk, owner, options);
+      return openLog(disk, owner, options);
     } catch (IOException e) {
       throw StorageException.failed(e);
+    }
+  }
+
+  /// A start overwrites some blocks, which needs free space if the file system copies on write.
+  private static SegmentedLog openLog(Disk disk, int owner, LogOptions options) throws IOException {
+    try {
+      return SegmentedLog.open(disk, owner, options);
+    } catch (NoRoomException e) {
+      new ReserveFile(disk).remove();
+      return SegmentedLog.open(disk, owner, options);
     }
   }
 

@@ -3,6 +3,7 @@ package io.raftctl.storage;
 import io.raftctl.system.file.BackgroundSync;
 import io.raftctl.system.file.BlockingReads;
 import io.raftctl.system.file.LocalFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -75,6 +76,7 @@ public final class FileDisk implements Disk, AutoCloseable {
       // Checked before the lock is created, so that a directory of another program is not changed.
       if (!Files.exists(real.resolve(LOCK))) {
         requireOursOrEmpty(real);
+        LocalFiles.keepOutOfGit(real);
       }
       if (!HELD.add(real)) {
         throw inUse(real, String.valueOf(ProcessHandle.current().pid()));

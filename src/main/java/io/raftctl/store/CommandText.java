@@ -112,7 +112,7 @@ public final class CommandText {
   }
 
   /// Whether a command begins with `put` and a space.
-  static boolean isPut(byte[] command) {
+  public static boolean isPut(byte[] command) {
     return command.length >= PUT.length
         && Arrays.equals(command, 0, PUT.length, PUT, 0, PUT.length);
   }

@@ -24,7 +24,23 @@ public record Greeting(
     long incarnation,
     int formats,
     long process,
-    @Nullable NodeIdentity identity) {
+    @Nullable NodeIdentity identity,
+    PeerProof proof) {
+
+  public Greeting(
+      String cluster,
+      NodeId id,
+      @Nullable Address address,
+      long incarnation,
+      int formats,
+      long process,
+      @Nullable NodeIdentity identity) {
+    this(cluster, id, address, incarnation, formats, process, identity, PeerProof.NONE);
+  }
+
+  public Greeting withProof(PeerProof shown) {
+    return new Greeting(cluster, id, address, incarnation, formats, process, identity, shown);
+  }
 
   public boolean isStarting() {
     return incarnation == NodeIncarnation.UNKNOWN;

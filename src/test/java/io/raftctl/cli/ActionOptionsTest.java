@@ -38,6 +38,8 @@ class ActionOptionsTest {
           "member promote 4 |",
           "member remove 4 |",
           "member replace 4 5=a:1 |",
+          "cert secret | --dir",
+          "cert ca | --dir --secret-file",
           "cert init | --dir",
           "cert issue 1 | --dir --host --client --role --days",
           "cert ls | --dir",

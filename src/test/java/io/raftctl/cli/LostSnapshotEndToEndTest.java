@@ -112,6 +112,6 @@ class LostSnapshotEndToEndTest {
   }
 
   private Process start(int id, String option) throws Exception {
-    return shell.startMember(id, addresses, "d/" + id, option);
+    return shell.startMember(id, addresses, "d/" + id, option, "--bootstrap-majority");
   }
 }

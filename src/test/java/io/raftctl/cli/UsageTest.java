@@ -204,7 +204,8 @@ class UsageTest {
     assertThat(shell.run("node", "--packets", "-o", "json").error())
         .containsEntry("message", "--packets needs --faults")
         .containsEntry("hint", "add --faults, or leave out --packets");
-    assertThat(shell.run("node", "--listen", "203.0.113.1:8080", "-o", "json").error())
+    assertThat(
+            shell.run("node", "--insecure", "--listen", "203.0.113.1:8080", "-o", "json").error())
         .containsEntry("code", "failed")
         .containsEntry("hint", "give --listen an address of this host");
     assertThat(shell.run("node", "--id", "4", "--peers", "1=a:1", "-o", "json").error())

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,18 @@ class EndpointsTest {
   }
 
   @Test
+  @NeedsRoot
+  void clusterFileOfAnotherUserIsRefused() throws IOException {
+    Path file = Files.writeString(directory.resolve("cluster.json"), CLUSTER);
+    Files.setAttribute(file, "unix:uid", 54_321);
+    Path below = Files.createDirectories(directory.resolve("work"));
+
+    assertThatThrownBy(() -> Endpoints.find(List.of(), Map.of(), below))
+        .hasMessageContaining("cluster.json belongs to the user 54321");
+    assertThat(Endpoints.find(List.of("a:1"), Map.of(), below).all()).hasSize(1);
+  }
+
+  @Test
   void slowLocalClusterIsKnownToBeSlow() throws IOException {
     Path file = Files.writeString(directory.resolve("cluster.json"), CLUSTER);
     assertThat(Endpoints.find(List.of(), Map.of(), directory).slow()).isOne();
@@ -80,6 +94,18 @@ class EndpointsTest {
     String stopped = CLUSTER.replaceAll("\"pid\":[0-9]+", "\"pid\":null");
     Files.writeString(cluster.resolve("cluster.json"), stopped);
     assertThat(hintWithoutNode()).contains("raftctl local-cluster ls");
+  }
+
+  @Test
+  void refusalGivesTheHintAlthoughAnotherNodeIsDown() throws IOException {
+    Problem refusal = new Problem(ErrorCode.DENIED, "TLS only", "give --secret-file");
+
+    Problem problem =
+        Endpoints.find(List.of("a:1,b:1"), Map.of(), directory)
+            .unanswered(List.of(refusal, Problem.unavailable("b:1 refuses connections", "")));
+
+    assertThat(problem.code()).isEqualTo(ErrorCode.DENIED);
+    assertThat(problem.hint()).isEqualTo("give --secret-file");
   }
 
   private String hintWithoutNode() throws IOException {

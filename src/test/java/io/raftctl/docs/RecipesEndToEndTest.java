@@ -102,6 +102,7 @@ class RecipesEndToEndTest {
     }
     program("work", "echo \"$(cat)\" >>work.runs");
     List<Process> ending = new ArrayList<>();
+    assertThat(client.run("put", "app/A", "0", "--timeout", "1m").err()).isEmpty();
     start("./reload", "");
     for (int host = 0; host < 2; host++) {
       start("./work", "");
@@ -131,7 +132,7 @@ class RecipesEndToEndTest {
     Await.until(
         "the jobs are done", () -> runsOf("work").size() >= 5 && runsOf("reload").size() >= 2);
     assertThat(runsOf("work")).containsExactlyInAnyOrder("0", "1", "2", "3", "4");
-    assertThat(runsOf("reload")).containsExactly("", "12");
+    assertThat(runsOf("reload")).containsExactly("0", "12");
     assertThat(runsOf("request")).hasSize(3);
     assertThat(runsOf("continue")).hasSize(3);
     assertThat(start("./continue", "").waitFor()).as("a fourth host passes too").isZero();

@@ -104,7 +104,7 @@ class PeerFuzzTest {
       peered.peering.begin(1);
       service =
           new PeerService(
-              peered.peering::greeting,
+              peered.peering::answerTo,
               peered.peering.admission(),
               new LinkFaults(new NodeId("1")),
               new MessageCounts(),

@@ -29,6 +29,8 @@ record Check(String name, List<String> tests, long seeds) {
   private static final int FAILING_PROGRAM = 100;
   private static final int NOT_REPAIRED = 83;
   private static final int SEALED_HISTORY = 88;
+  private static final int SECOND_CLUSTER = 76;
+  private static final int STRANGER_AS_MEMBER = 105;
 
   private static final String RAFT = "io/raftctl/raft";
   private static final String STORAGE = "io/raftctl/storage";
@@ -50,7 +52,9 @@ record Check(String name, List<String> tests, long seeds) {
       // It simulates hours, which is longer than any seed runs.
       all.add(new Check(SCRIPTED, List.of("io.raftctl.lab.simulation.TokenExpiryTest"), 0));
     }
-    if (mutant.bug() >= LIFECYCLE_FIRST && mutant.bug() <= LIFECYCLE_LAST) {
+    if ((mutant.bug() >= LIFECYCLE_FIRST && mutant.bug() <= LIFECYCLE_LAST)
+        || mutant.bug() == SECOND_CLUSTER
+        || mutant.bug() == STRANGER_AS_MEMBER) {
       all.addFirst(
           new Check(
               SCRIPTED, List.of("io.raftctl.lab.simulation.world.LifecycleSimulationTest"), 0));

@@ -116,6 +116,7 @@ final class CertifiedMachines implements AutoCloseable {
                 "node",
                 "--id=" + node,
                 "--peers=" + peers,
+                "--bootstrap-majority",
                 "--http=0.0.0.0:9090",
                 "--data-dir=data" + node,
                 "--ready-file=" + name + ".ready",

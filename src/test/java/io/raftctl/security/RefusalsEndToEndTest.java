@@ -83,7 +83,7 @@ class RefusalsEndToEndTest {
 
     machines.start(3, "--insecure");
     awaitLog(1, connection + "it uses plain text, and this node speaks TLS only");
-    awaitLog(3, there + "speaks TLS only; give this node --tls-ca");
+    awaitLog(3, there + "speaks TLS only; give this node --secret-file");
     awaitLog(1, here + "does not speak TLS");
     awaitLog(
         3,
@@ -141,7 +141,7 @@ class RefusalsEndToEndTest {
                 "only clients with a certificate or a token; give --tls-cert and --tls-key"),
             new Refused(
                 machines.raftctl("", "", "get", "k"),
-                "this node speaks TLS only; give --tls-ca, --tls-cert and --tls-key"),
+                "this node speaks TLS only; give --secret-file or --tls-ca"),
             new Refused(
                 machines.raftctl("others/ca.crt", "certs/read", "get", "k"),
                 "is not trusted: the certificate of node "),

@@ -9,6 +9,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerProof;
 import io.raftctl.transport.grpc.GrpcTransport;
 import io.raftctl.transport.grpc.IoThread;
 import java.util.List;
@@ -29,7 +30,8 @@ class LargeMessageTest {
         IoThread io = new IoThread("peer");
         GrpcTransport peer =
             new GrpcTransport(
-                new GrpcTransport.Sender(() -> Greetings.of(TWO, NOWHERE), null),
+                new GrpcTransport.Sender(
+                    () -> Greetings.of(TWO, NOWHERE), _ -> PeerProof.NONE, null),
                 io,
                 new LinkFaults(TWO),
                 new MessageCounts(),

@@ -49,7 +49,7 @@ class NodeReferenceTest {
     Map<String, String> paths = field(one.services.gateway(access), "METHODS");
 
     new ReferencePage("routes.md")
-        .table("route of the client port", rows(table.forClients(access, true)))
+        .table("route of the client port", rows(table.forClients(access)))
         .table("route of the operator port", rows(table.forOperators(access)))
         .table("call", methods.stream().map(method -> call(method, paths)).toList())
         .check();

@@ -223,7 +223,7 @@ class OperatorPortTest {
         .hasValue("frame-ancestors 'none'");
     assertThat(page.body())
         .contains("default-src 'none'", "connect-src 'self'")
-        .contains("\"stream\":\"/v1/events\"", "\"faults\":true", "\"processes\":false");
+        .contains("\"stream\":\"v1/events\"", "\"faults\":true", "\"processes\":false");
     assertThat(server.operator("/v1/cluster").body()).contains("\"leader\":\"1\"");
   }
 

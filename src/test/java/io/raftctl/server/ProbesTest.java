@@ -83,7 +83,7 @@ class ProbesTest {
   @Test
   void probesOfKubernetesNeedNoCertificate() throws Exception {
     List<String> paths =
-        Pattern.compile("httpGet: \\{path: (\\S+), port: http\\}")
+        Pattern.compile("httpGet: \\{path: (\\S+), port: http, scheme: HTTPS\\}")
             .matcher(Files.readString(DIST.resolve("kubernetes/raftctl.yaml")))
             .results()
             .map(found -> found.group(1))

@@ -1,5 +1,6 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.node.Node;
@@ -29,5 +30,10 @@ public final class TestNodes {
   /// A node that has not begun.
   public static Node starting(NodeId id) {
     return new Node(id, NodeClock.SYSTEM, AccessTable.EMPTY);
+  }
+
+  /// The first client URL of a member of `raftctl etcd`.
+  public static Address clientAddress(NodeServer server) {
+    return Address.ofFirstUrl(server.attributes().clientUrls()).orElseThrow();
   }
 }

@@ -38,6 +38,7 @@ public final class TestSettings {
         snapshotBytes,
         readyFile,
         EtcdSettings.DEFAULT,
+        false,
         false);
   }
 
@@ -74,6 +75,7 @@ public final class TestSettings {
         base.snapshotBytes(),
         base.readyFile(),
         etcd,
+        false,
         false);
   }
 }

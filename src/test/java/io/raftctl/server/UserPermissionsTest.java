@@ -203,11 +203,13 @@ class UserPermissionsTest {
           write    | read     | /v3/kv/put                 | {'key':<b1>,'lease':101}
           writeAll | both     | /v3/kv/put                 | {'key':<b2>,'lease':102}
           write    | read     | /v3/lease/keepalive        | {'ID':101}
-          stranger | both     | /v3/lease/keepalive        | {'ID':102}
+          writeAll | both     | /v3/lease/keepalive        | {'ID':102}
+          writeAll | stranger | /v3/lease/keepalive        | {'ID':102}
+          none     | stranger | /v3/cluster/member/list    | {}
           writeAll | both     | /v3/lease/revoke           | {'ID':103}
           read     | write    | /v3/lease/timetolive       | {'ID':101,'keys':true}
           readAll  | both     | /v3/lease/timetolive       | {'ID':102,'keys':true}
-          writeAll | both     | /v3/kv/compaction          | {'revision':2}
+          root     | writeAll | /v3/kv/compaction          | {'revision':2}
           readAll  | both     | /v1/log                    | ""
           readAll  | both     | /v1/keys                   | ""
           readAll  | both     | /v1/events?follow=false    | ""
@@ -268,11 +270,10 @@ class UserPermissionsTest {
   }
 
   @Test
-  void probesVersionAndMemberListNeedNoIdentity() {
+  void probesAndVersionNeedNoIdentity() {
     for (String path : List.of("/livez", "/readyz", "/health", "/version")) {
       assertDone("stranger", path, "");
     }
-    assertDone("stranger", "/v3/cluster/member/list", "{}");
   }
 
   @Test

@@ -30,7 +30,7 @@ class AdmissionTest {
   }
 
   private static void check(Permissions client, Request request) {
-    new Admission(TestNodes.starting(new NodeId("1")), Map.of(), null, 128, 1 << 20, false)
+    new Admission(TestNodes.starting(new NodeId("1")), Map.of(), null, 128, 1 << 20)
         .admit(new Caller(ClientApi.ETCD, client), request);
   }
 

@@ -8,7 +8,7 @@ public final class TestAccess {
 
   public static AccessControl of(Node node, boolean needsCertificate) {
     Identities identities =
-        new Identities(node, Logins.Lifetime.DEFAULT, System::currentTimeMillis, false);
+        new Identities(node, Logins.Lifetime.DEFAULT, System::currentTimeMillis);
     return new AccessControl(
         identities, AccessControl.Port.forClients(needsCertificate, true, false));
   }

@@ -33,7 +33,7 @@ class UserAccessTest {
   private final EchoNode node = new EchoNode(new NodeId("1"));
   private Instant now = Instant.parse("2030-01-01T00:00:00Z");
   private final Identities identities =
-      new Identities(node, Logins.Lifetime.DEFAULT, () -> now.toEpochMilli(), false);
+      new Identities(node, Logins.Lifetime.DEFAULT, () -> now.toEpochMilli());
   private final AccessControl plain = port(false, false);
 
   @BeforeEach
@@ -76,7 +76,7 @@ class UserAccessTest {
 
   private boolean maySubmit(Credentials client, String command) {
     try {
-      new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20, false)
+      new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20)
           .admit(
               plain.admit(client, ClientRole.WRITE, ClientApi.RAFTCTL),
               Bytes.of(command).toArray());
@@ -225,14 +225,14 @@ class UserAccessTest {
   }
 
   @Test
-  void renewalWithoutALoginStillNeedsTheCredentialsOfItsPort() {
+  void renewalNeedsACorrectlySignedLoginThatMayHaveExpired() {
     Caller forged = port(true, true).admitStream(with("login.x"), ClientRole.WRITE, ClientApi.ETCD);
-    assertThatThrownBy(forged.renewing()::current).hasMessageContaining("a certificate or a token");
+    assertThatThrownBy(forged::current).hasMessageContaining("invalid auth token");
 
     Credentials ann = with(token("ann"));
     now = now.plusSeconds(301);
     Caller expired = port(true, true).admitStream(ann, ClientRole.WRITE, ClientApi.ETCD);
-    assertThat(expired.renewing().current().permissions().user()).isEqualTo("ann");
+    assertThat(expired.current().permissions().user()).isEqualTo("ann");
   }
 
   @Test

@@ -355,6 +355,21 @@ final class FullDiskTest {
   }
 
   @Test
+  void startTakesTheReserveIfAFullDiskCopiesOnWrite() throws IOException {
+    store.start();
+    store.write(new HardState(1, null), StoreOperations.entries(1, 1, 500));
+    store.sync();
+    new ReserveFile(disk).allocate(8192);
+    disk.kill();
+    disk.copyOnWrite();
+    disk.limit(disk.used());
+
+    store.start();
+
+    assertThat(store.log().last().index()).isEqualTo(1);
+  }
+
+  @Test
   void otherErrorsAreFinal() {
     store.start();
     disk.failAfter(4); // A write to a segment that is being created.

@@ -64,7 +64,10 @@ class HostNamesEndToEndTest {
           "node --id=ID --listen=%s --peers=%s --http=127.0.0.1:0 --data-dir=ID"
               .formatted(addresses.get(id - 1), NodeProcesses.peers(addresses));
       nodes.start(
-          "" + id, raftctl((line + " --ready-file=ID.ready" + more).replace("ID", "" + id)));
+          "" + id,
+          raftctl(
+              (line + " --ready-file=ID.ready --bootstrap-majority" + more)
+                  .replace("ID", "" + id)));
     }
   }
 
@@ -87,7 +90,10 @@ class HostNamesEndToEndTest {
 
   @Test
   void nodeThatCannotListenOnItsNameNeedsAnotherAddress() throws Exception {
-    assertThat(raftctl("node --id=3 --http=127.0.0.1:0 --listen=" + addresses.get(2)).run().err())
+    assertThat(
+            raftctl("node --id=3 --insecure --http=127.0.0.1:0 --listen=" + addresses.get(2))
+                .run()
+                .err())
         .contains("cannot listen on db_3:", "give --listen an address of this host");
   }
 

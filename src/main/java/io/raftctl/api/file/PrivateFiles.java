@@ -12,7 +12,8 @@ public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /// Creates a directory if it is missing. Missing parents get the usual permissions.
+  /// Creates a directory that Git ignores, if it is missing. Missing parents get the usual
+  /// permissions.
   public static void createDirectory(Path directory) throws IOException {
     Path parent = directory.toAbsolutePath().getParent();
     if (parent != null) {
@@ -25,6 +26,7 @@ public final class PrivateFiles {
         throw e;
       }
     }
+    LocalFiles.keepOutOfGit(directory);
   }
 
   /// Creates or empties a file. A device or a pipe keeps its permissions.

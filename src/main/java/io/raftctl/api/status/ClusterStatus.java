@@ -2,6 +2,7 @@ package io.raftctl.api.status;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.raft.role.NodeRole;
@@ -27,6 +28,12 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
   public record Row(String id, @Nullable String address, @Nullable NodeReport report, long lag) {
     public boolean reachable() {
       return report != null;
+    }
+
+    /// The address at which the node serves clients; null if it is not known.
+    public @Nullable String endpoint() {
+      List<String> urls = report == null ? List.of() : report.details().names().clientUrls();
+      return Address.ofFirstUrl(urls).map(Address::toString).orElse(address);
     }
 
     /// The cluster and its leader are named once for all rows.

@@ -2,8 +2,9 @@ package io.raftctl.cli.bulk;
 
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.file.FileErrors;
+import io.raftctl.client.store.logic.LockClaim;
 import io.raftctl.store.request.Bytes;
-import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Lease;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -14,7 +15,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,7 +30,22 @@ final class CheckedKeys implements Closeable {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int KEYS_PER_PROGRESS = 10_000;
 
+  /// @param lease the id of its lease in the input
+  /// @param seconds the time until it expires; 0 for never
+  record Key(Bytes name, Bytes value, long lease, long seconds) {}
+
+  /// The user's choice for keys whose input has a lease, but not its time.
+  sealed interface Leased {
+    record Refuse() implements Leased {}
+
+    record Skip() implements Leased {}
+
+    /// @param seconds 0 for ever
+    record Keep(long seconds) implements Leased {}
+  }
+
   private final Bytes prefix;
+  private final Leased leased;
   private final IntSupplier requestBytesMax;
   private final Consumer<String> progress;
   private final FileChannel file;
@@ -43,9 +58,10 @@ final class CheckedKeys implements Closeable {
 
   /// @param prefix is put before each key
   /// @param requestBytesMax the cluster's limit. It is fetched only if a key exceeds the default
-  CheckedKeys(Bytes prefix, IntSupplier requestBytesMax, Consumer<String> progress)
+  CheckedKeys(Bytes prefix, Leased leased, IntSupplier requestBytesMax, Consumer<String> progress)
       throws IOException {
     this.prefix = prefix;
+    this.leased = leased;
     this.requestBytesMax = requestBytesMax;
     this.progress = progress;
     this.file =
@@ -61,6 +77,15 @@ final class CheckedKeys implements Closeable {
 
   /// @throws IllegalArgumentException if the store would refuse the key
   void add(Bytes key, Bytes value) {
+    add(key, value, 0, 0);
+  }
+
+  /// Adds a key that expires, as in [Key].
+  void add(Bytes key, Bytes value, long lease, long seconds) {
+    if (seconds > Lease.TTL_SECONDS_MAX) {
+      throw new IllegalArgumentException(
+          "a lease lasts at most " + Lease.TTL_SECONDS_MAX + " seconds");
+    }
     int keyBytes = prefix.length() + key.length();
     if (keyBytes == 0) {
       throw new IllegalArgumentException("the key is empty");
@@ -79,6 +104,8 @@ final class CheckedKeys implements Closeable {
       out.write(key.shared());
       out.writeInt(value.length());
       out.write(value.shared());
+      out.writeLong(lease);
+      out.writeLong(seconds);
     } catch (IOException e) {
       throw FileErrors.failed(
           "cannot keep the keys in " + System.getProperty("java.io.tmpdir"),
@@ -90,9 +117,18 @@ final class CheckedKeys implements Closeable {
     }
   }
 
-  /// Such a key would otherwise become permanent. A copied lock would never be released.
-  void skipLeased() {
-    skipped++;
+  /// Handles a key whose remaining time is not known. Nobody would release the copy of a lock.
+  void addLeased(Bytes key, Bytes value, long lease) {
+    if (LockClaim.nameOf(key, lease) != null || leased instanceof Leased.Skip) {
+      skipped++;
+    } else if (leased instanceof Leased.Keep(long seconds)) {
+      add(key, value, lease, seconds);
+    } else {
+      throw new IllegalArgumentException(
+          ("the key '%s' has a lease, whose time is not in the input; choose with --leased TIME,"
+                  + " forever or skip")
+              .formatted(key.start(100)));
+    }
   }
 
   void warn(String warning) {
@@ -108,14 +144,7 @@ final class CheckedKeys implements Closeable {
   }
 
   List<String> warnings() {
-    List<String> all = new ArrayList<>(warnings);
-    if (skipped > 0) {
-      all.add(
-          "skipped "
-              + inWords(skipped)
-              + " with a lease; to make such keys permanent, remove their field \"lease\"");
-    }
-    return all;
+    return List.copyOf(warnings);
   }
 
   static String inWords(long keys) {
@@ -123,14 +152,15 @@ final class CheckedKeys implements Closeable {
   }
 
   /// Passes on the keys in the order of the input.
-  void forEach(Consumer<Request.Put> action) throws IOException {
+  void forEach(Consumer<Key> action) throws IOException {
     out.flush();
     DataInputStream in =
         new DataInputStream(
             new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES));
     for (long left = count; left > 0; left--) {
       Bytes key = Bytes.wrap(in.readNBytes(in.readInt()));
-      action.accept(Request.Put.of(key, Bytes.wrap(in.readNBytes(in.readInt()))));
+      Bytes value = Bytes.wrap(in.readNBytes(in.readInt()));
+      action.accept(new Key(key, value, in.readLong(), in.readLong()));
     }
   }
 

@@ -19,8 +19,6 @@ final class DotenvKeys {
   /// The first line of the current assignment.
   private long line;
 
-  private boolean hasWarned;
-
   DotenvKeys(ImportText text, CheckedKeys keys) {
     this.text = text;
     this.keys = keys;
@@ -58,7 +56,7 @@ final class DotenvKeys {
     }
     if (!isQuote(text.peek())) {
       String bare = COMMENT.matcher(value + upTo('\n')).replaceFirst("").strip();
-      warnIfVariable(VARIABLE.matcher(bare).find());
+      refuseIfVariable(VARIABLE.matcher(bare).find());
       return bare;
     }
     value.setLength(0);
@@ -80,7 +78,7 @@ final class DotenvKeys {
 
   private void readQuoted(int quote, StringBuilder value) throws IOException {
     for (char letter = next(); letter != quote; letter = next()) {
-      warnIfVariable(
+      refuseIfVariable(
           quote == '"' && letter == '$' && VARIABLE.matcher("$" + (char) text.peek()).matches());
       if (quote == '"' && letter == '\\') {
         value.append(unescaped(next()));
@@ -100,10 +98,12 @@ final class DotenvKeys {
     };
   }
 
-  private void warnIfVariable(boolean isVariable) {
-    if (isVariable && !hasWarned) {
-      hasWarned = true;
-      keys.warn("line " + line + ": the $ is stored as text, because variables are not expanded");
+  private void refuseIfVariable(boolean isVariable) {
+    if (isVariable) {
+      throw text.mistake(
+          line,
+          "variables are not expanded; write the value out, or put it in single quotes to keep the"
+              + " $");
     }
   }
 

@@ -9,12 +9,16 @@ import io.raftctl.api.Json;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.logic.LockClaim;
+import io.raftctl.store.request.Bytes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Model.OptionSpec;
@@ -42,7 +46,7 @@ public final class ExportCommand extends Subcommand {
     return """
     Print keys and their values as JSON lines.
 
-    The keys are in order, and of one revision.
+    The keys are in order, and of one revision. The keys of locks are left out.
 
     Examples:
       raftctl export app/ > app.jsonl
@@ -68,25 +72,31 @@ public final class ExportCommand extends Subcommand {
       return report.misused("--allow needs --env", "add --env, or leave it out");
     }
     StoreClient store = new StoreClient(client.client(report.console()));
-    long count =
-        Options.isSet(env)
-            ? printVariables(start, store, report)
-            : read(start, store, report::line, report);
-    if (count == 0) {
+    if (Options.isSet(env)) {
+      return printVariables(start, store, report);
+    }
+    if (read(start, store, report::line, report) == 0) {
       report.warn(WarningCode.EMPTY, "no key starts with '" + start + "'");
     }
     return ExitCode.DONE;
   }
 
   /// If the prefix is the name of a tree, it stands for that tree alone.
-  private long printVariables(String start, StoreClient store, Report report) {
+  private ExitCode printVariables(String start, StoreClient store, Report report) {
     ShellVariables variables = new ShellVariables(start, Options.all(allowed));
     long count = variables.endsInName() ? read(start + "/", store, variables::add, report) : 0;
     if (count == 0) {
-      count = read(start, store, variables::add, report);
+      var _ = read(start, store, variables::add, report);
+    }
+    if (variables.isEmpty()) {
+      // A script would otherwise replace its configuration by an empty one.
+      return report.negative(
+          NegativeCode.NOT_FOUND,
+          "the tree '" + start + "' has no key",
+          "check the prefix and the cluster");
     }
     variables.print(report);
-    return count;
+    return ExitCode.DONE;
   }
 
   /// @return the number of keys
@@ -96,7 +106,11 @@ public final class ExportCommand extends Subcommand {
         new BufferedReader(new InputStreamReader(store.lines(start), UTF_8), 1 << 16)) {
       long count = 0;
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        each.accept(parse(line));
+        JsonObject pair = parse(line);
+        if (isOfLock(pair)) {
+          continue;
+        }
+        each.accept(pair);
         if (++count % KEYS_PER_FLUSH == 0 && report.console().isClosed()) {
           break;
         }
@@ -115,5 +129,17 @@ public final class ExportCommand extends Subcommand {
     }
     OMITTED.forEach(pair::remove);
     return pair;
+  }
+
+  private static boolean isOfLock(JsonObject pair) {
+    String lease = pair.getString("lease");
+    String key = pair.getString("key");
+    return lease != null
+        && LockClaim.nameOf(
+                key != null
+                    ? Bytes.of(key)
+                    : Bytes.wrap(Base64.getDecoder().decode(pair.getString("keyBase64"))),
+                Long.parseUnsignedLong(lease, 16))
+            != null;
   }
 }

@@ -5,12 +5,14 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.ClusterClient;
+import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.request.Bytes;
 import java.io.IOException;
@@ -25,6 +27,11 @@ public final class ImportCommand extends Subcommand {
       syntax.name("0", "0..1", "FILE", "The input (default: standard input).");
   private final OptionSpec prefix =
       syntax.option("--prefix", "PREFIX", "Put this text before each key.");
+  private final OptionSpec leased =
+      syntax.option(
+          "--leased",
+          "TIME",
+          "For keys whose lease has no time in the input: a TTL, forever or skip.");
   private final OptionSpec dryRun = syntax.flag("--dry-run", "Check the input, and write nothing.");
   private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
@@ -53,7 +60,10 @@ public final class ImportCommand extends Subcommand {
     }
     try (CheckedKeys keys =
         new CheckedKeys(
-            Bytes.of(Options.valueOr(prefix, "")), store::requestBytesMax, console::showProgress)) {
+            Bytes.of(Options.valueOr(prefix, "")),
+            leased(),
+            store::requestBytesMax,
+            console::showProgress)) {
       try {
         read(console, keys);
         if (writes) {
@@ -63,11 +73,24 @@ public final class ImportCommand extends Subcommand {
         console.showProgress("");
       }
       report.print(
-          (writes ? "imported " : "would import ") + CheckedKeys.inWords(keys.count()),
+          (writes ? "imported " : "would import ")
+              + CheckedKeys.inWords(keys.count())
+              + (keys.skipped() == 0 ? "" : ", and skipped " + keys.skipped() + " with a lease"),
           JsonData.of("keys", keys.count()).and("skipped", keys.skipped()).and("dryRun", !writes));
       keys.warnings().forEach(warning -> report.warn(WarningCode.INCOMPLETE, warning));
     }
     return ExitCode.DONE;
+  }
+
+  private CheckedKeys.Leased leased() {
+    return switch (leased.<String>getValue()) {
+      case null -> new CheckedKeys.Leased.Refuse();
+      case "skip" -> new CheckedKeys.Leased.Skip();
+      case "forever" -> new CheckedKeys.Leased.Keep(0);
+      case String time ->
+          new CheckedKeys.Leased.Keep(
+              Leases.seconds(Options.parse("--leased", time, Durations::parseLong)));
+    };
   }
 
   private void read(Console console, CheckedKeys keys) {

@@ -7,6 +7,7 @@ import com.google.gson.stream.MalformedJsonException;
 import io.raftctl.store.request.Bytes;
 import java.io.EOFException;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -16,12 +17,13 @@ import java.util.Map;
 ///
 /// | written by | form | in base64 |
 /// |---|---|---|
-/// | `raftctl export` | `{"key", "value"}` | `keyBase64` and `valueBase64` |
+/// | `raftctl export` | `{"key", "value", "lease", "secondsLeft"}` | `keyBase64`, `valueBase64` |
 /// | `consul kv export` | `[{"key", "flags", "value"}, …]` | `value` |
 /// | `etcdctl get -w json` | `{"header", "kvs": [{"key", "mod_revision", "value"}, …]}` | both |
 final class JsonKeys {
   private static final List<String> TEXTS = List.of("key", "value", "keyBase64", "valueBase64");
-  private static final List<String> NUMBERS = List.of("lease", "flags", "mod_revision");
+  private static final List<String> NUMBERS =
+      List.of("lease", "secondsLeft", "flags", "mod_revision");
 
   private enum Source {
     RAFTCTL,
@@ -137,10 +139,21 @@ final class JsonKeys {
     if (!fields.getOrDefault("flags", "0").equals("0")) {
       keys.warn("the flags of Consul's keys are not imported");
     }
-    if (fields.getOrDefault("lease", "0").equals("0")) {
-      keys.add(key, value);
+    long lease = number(fields, "lease", isOfEtcd ? 10 : 16);
+    if (fields.containsKey("secondsLeft")) {
+      keys.add(key, value, lease, Math.max(1, number(fields, "secondsLeft", 10)));
+    } else if (lease != 0) {
+      keys.addLeased(key, value, lease);
     } else {
-      keys.skipLeased();
+      keys.add(key, value);
+    }
+  }
+
+  private static long number(Map<String, String> fields, String name, int radix) {
+    try {
+      return new BigInteger(fields.getOrDefault(name, "0"), radix).longValue();
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("\"" + name + "\" is not a whole number", e);
     }
   }
 

@@ -4,8 +4,6 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.WarningCode;
-import io.raftctl.client.store.logic.LockClaim;
-import io.raftctl.store.request.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +57,6 @@ final class ShellVariables {
   void add(JsonObject pair) {
     String key = pair.getString("key");
     String value = pair.getString("value");
-    if (key != null && isOfLock(key, pair.getString("lease", "0"))) {
-      return;
-    }
     if (key != null && endsInName() && key.indexOf('/', prefix.length()) > prefix.length()) {
       foreignKey = foreignKey == null ? key : foreignKey;
       return;
@@ -96,8 +91,8 @@ final class ShellVariables {
     }
   }
 
-  private static boolean isOfLock(String key, String lease) {
-    return LockClaim.nameOf(Bytes.of(key), Long.parseUnsignedLong(lease, 16)) != null;
+  boolean isEmpty() {
+    return lines.isEmpty();
   }
 
   void print(Report report) {

@@ -6,6 +6,7 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
@@ -20,21 +21,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// `cert`: makes an authority, and certificates of nodes and clients.
+/// `cert`: makes a secret file, or an authority and certificates of nodes and clients.
 public final class CertCommand extends Subcommand {
   private static final int DAYS = 365;
   private static final int DAYS_MAX = 3650;
 
   private final PositionalParamSpec action =
-      syntax.choice("ACTION", List.of("init", "issue", "ls", "renew"), "");
+      syntax.choice("ACTION", List.of("secret", "ca", "init", "issue", "ls", "renew"), "");
   private final PositionalParamSpec names =
       syntax.parameter("1..*", "0..*", "NAME", "Node ids, or names of clients.");
   private final OptionSpec folder =
       syntax.option("--dir", "DIR", "Directory of the files (default: certs).");
+  private final OptionSpec secretFile =
+      syntax.option("--secret-file", "FILE", "For ca: the secret file (default: that in --dir).");
   private final OptionSpec hosts =
       syntax.option("--host", "HOST,...", "The nodes' host names and IP addresses.");
   private final OptionSpec clients =
@@ -50,15 +54,17 @@ public final class CertCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Create a cluster's CA and certificates for mTLS.
+    Create a cluster's secret file, or certificates, for mTLS.
 
-    init creates the CA, ca.crt and ca.key. issue creates NAME.crt and NAME.key. ls
-    shows all certificates and when they expire. renew replaces certificates and
-    keys; running nodes use the new ones within a second. Keep ca.key away from the
-    nodes.
+    secret creates cluster.secret, the one file that nodes and administrators need.
+    ca prints the CA's certificate in it, for other clients.
+
+    init creates only the CA, ca.crt and ca.key. issue creates NAME.crt and NAME.key.
+    ls shows all certificates and when they expire. renew replaces certificates and
+    keys; running nodes use the new ones within a second.
 
     Examples:
-      raftctl cert init
+      raftctl cert secret
       raftctl cert issue 1 2 3 --host db1,db2,db3
       raftctl cert issue --client ann --role write,operate
     """;
@@ -73,10 +79,10 @@ public final class CertCommand extends Subcommand {
     }
     List<String> wanted = Options.all(names);
     String verb = action.getValue();
-    if (!wanted.isEmpty() && (verb.equals("init") || verb.equals("ls"))) {
+    if (!wanted.isEmpty() && !verb.equals("issue") && !verb.equals("renew")) {
       return report.misused("'cert " + verb + "' takes no names", "");
     }
-    if (days.getValue() != null && verb.equals("init")) {
+    if (days.getValue() != null && (verb.equals("init") || verb.equals("secret"))) {
       return report.misused(
           "a CA is always valid for " + DAYS_MAX + " days", "use --days with 'cert issue'");
     }
@@ -88,11 +94,16 @@ public final class CertCommand extends Subcommand {
               : "use it with 'cert issue'";
       Options.refuse(action, hint, hosts, clients, roles);
     }
-    if (verb.equals("ls")) {
+    if (!verb.equals("ca")) {
+      Options.refuse(action, "use it with 'cert ca'", secretFile);
+    }
+    if (verb.equals("ls") || verb.equals("ca")) {
       Options.refuse(action, "use it with 'cert issue' or 'cert renew'", days);
     }
     try {
       return switch (verb) {
+        case "secret" -> secret(place, report);
+        case "ca" -> printAuthorities(place, report);
         case "init" -> init(place, report);
         case "issue" -> issue(place, wanted, Duration.ofDays(valid), report);
         case "renew" -> renew(place, wanted, Duration.ofDays(valid), report);
@@ -101,6 +112,41 @@ public final class CertCommand extends Subcommand {
     } catch (NoSuchFileException e) {
       return report.failed("there is no directory " + place, "make it with 'raftctl cert init'");
     }
+  }
+
+  /// Uses the CA of the directory if it has one, so that its certificates stay valid.
+  private static ExitCode secret(Path place, Report report) throws IOException {
+    if (Files.exists(place.resolve(CertificateAuthority.SECRET))) {
+      return report.misused(
+          place + " has a secret file already", "use it, or choose another --dir for a new one");
+    }
+    if (Files.isRegularFile(place)) {
+      return report.failed(place + " is a file", "choose another --dir");
+    }
+    Path file;
+    try {
+      file = CertificateAuthority.createSecret(place);
+    } catch (FileAlreadyExistsException e) {
+      file = CertificateAuthority.open(place).writeSecret();
+    }
+    Path here = report.console().directory();
+    report.print(
+        "wrote %s; give it to each node and administrator, with --secret-file"
+            .formatted(file.startsWith(here) ? here.relativize(file) : file),
+        JsonData.of("file", file.toString()));
+    return ExitCode.DONE;
+  }
+
+  private ExitCode printAuthorities(Path place, Report report) throws IOException {
+    Console console = report.console();
+    String named = Options.file(secretFile, folder.getValue() == null ? console.env() : Map.of());
+    Path file =
+        named.isEmpty()
+            ? place.resolve(CertificateAuthority.SECRET)
+            : console.directory().resolve(named);
+    String pem = CertificateAuthority.trustedIn(file);
+    report.print(pem.strip(), JsonData.of("pem", pem));
+    return ExitCode.DONE;
   }
 
   private static ExitCode init(Path place, Report report) throws IOException {
@@ -137,8 +183,10 @@ public final class CertCommand extends Subcommand {
     String given = Options.valueOr(roles, ClientRole.WRITE.text());
     Set<ClientRole> granted = Options.read(() -> ClientRole.listed(given));
     Path known = place.resolve(CertificateAuthority.NAME + ".crt");
-    if (!Files.exists(known)) {
-      return report.failed("there is no file " + known, "make it with 'raftctl cert init'");
+    if (!Files.exists(known) && !Files.exists(place.resolve(CertificateAuthority.SECRET))) {
+      return report.failed(
+          "there is no file " + known,
+          "give the folder of cluster.secret as --dir, or make a new CA with 'raftctl cert init'");
     }
     CertificateAuthority authority = CertificateAuthority.open(place);
     for (String name : wanted) {

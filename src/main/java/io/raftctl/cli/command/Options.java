@@ -61,7 +61,7 @@ public final class Options {
   ///
   /// @throws ClusterException if the option is empty: `--tls-ca "$CA"` without a value for `CA`
   ///   must not run the command without TLS
-  static String file(OptionSpec option, Map<String, String> env) {
+  public static String file(OptionSpec option, Map<String, String> env) {
     String given = option.getValue();
     if (given != null && given.isEmpty()) {
       throw ClusterException.usage(option.longestName() + " is empty", "name a file");

@@ -98,7 +98,8 @@ final class FlagSettings {
         SNAPSHOT_BYTES,
         null,
         etcd,
-        flags.isOn("rejoin"));
+        flags.isOn("rejoin"),
+        /* bootstrapsWithMajority= */ true);
   }
 
   /// The URLs on which the node listens for members. The first is the one that they connect to.
@@ -166,8 +167,7 @@ final class FlagSettings {
         grpc,
         !flags.has("enable-grpc-gateway") || flags.isOn("enable-grpc-gateway"),
         flags.list("cors"),
-        passwordCost(flags),
-        flags.isOn("strict-auth"));
+        passwordCost(flags));
   }
 
   /// As in etcd, a cost that bcrypt does not have stands for the default.

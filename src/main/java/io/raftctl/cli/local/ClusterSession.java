@@ -21,6 +21,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
+import java.net.URI;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -137,8 +138,8 @@ final class ClusterSession {
   }
 
   /// The page that the first node serves. Without a session, no other process serves one.
-  private static String pageOf(ClusterDescription cluster) {
-    return cluster.url(cluster.nodes().getFirst().http());
+  private static URI pageOf(ClusterDescription cluster) {
+    return URI.create(cluster.url(cluster.nodes().getFirst().http()));
   }
 
   /// Only reports a failure, because the cluster is useful without a browser.
@@ -223,7 +224,7 @@ final class ClusterSession {
     }
   }
 
-  private static void describe(LocalCluster cluster, String page, PrintStream out) {
+  private static void describe(LocalCluster cluster, URI page, PrintStream out) {
     ClusterDescription description = cluster.description();
     int nodes = description.nodes().size();
     out.println("cluster " + description.name() + ", " + nodes + (nodes == 1 ? " node" : " nodes"));

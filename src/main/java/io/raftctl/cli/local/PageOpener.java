@@ -2,9 +2,14 @@ package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.system.file.LocalFiles;
 import io.raftctl.system.terminal.Browser;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -20,17 +25,31 @@ public final class PageOpener {
     this.env = env;
   }
 
+  /// @param address its path is empty, or a secret
   /// @throws ClusterException if no browser can be opened; the hint says what to do with the
   ///   address
-  void open(String address) {
-    if (shows(address)) {
-      return;
+  void open(URI address) {
+    if (!shows((address.getPath().isEmpty() ? address : redirectTo(address)).toString())) {
+      throw ClusterException.local(
+          NO_BROWSER,
+          "open %s on this machine; from another one, first run: ssh -L %2$s:127.0.0.1:%2$s HOST"
+              .formatted(address, address.getPort()));
     }
-    int port = address.lastIndexOf(':') + 1;
-    throw ClusterException.local(
-        NO_BROWSER,
-        "open %s on this machine; from another one, first run: ssh -L %2$s:127.0.0.1:%2$s HOST"
-            .formatted(address, address.substring(port)));
+  }
+
+  /// A private file that leads to the address, because all users can read the browser's command
+  /// line.
+  private URI redirectTo(URI address) {
+    Path file = folder().resolve("web-ui-" + address.getPort() + ".html");
+    try {
+      Files.createDirectories(folder());
+      PageFile.write(
+          file, "<!doctype html><meta http-equiv=refresh content='0; url=" + address + "'>\n");
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot write " + file, e, "open " + address + " in a browser");
+    }
+    file.toFile().deleteOnExit();
+    return file.toUri();
   }
 
   /// @throws ClusterException if no browser can be opened; the hint names the file

@@ -1,5 +1,7 @@
 package io.raftctl.cli.local;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
@@ -13,6 +15,7 @@ import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.page.ClusterPage;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.LibraryLogging;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.HttpProblems;
@@ -29,10 +32,14 @@ import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /// Serves the live page of a local cluster on a port of its own.
@@ -41,6 +48,9 @@ import java.util.function.Consumer;
 /// gets the recorded events, which nodes lose when they end. Requests that need a node go to the
 /// leader, or to another node that answers. It has only those routes of a node that the page needs,
 /// and also `POST /v1/process`, which kills, starts, pauses and resumes nodes.
+///
+/// It asks the nodes with the owner's certificate or token. If the cluster has either, each path
+/// must begin with a secret. A cookie would also reach the ports of other users.
 final class PageServer implements Routes, AutoCloseable {
   private static final int CONNECTIONS_MAX = 64;
 
@@ -59,6 +69,7 @@ final class PageServer implements Routes, AutoCloseable {
   private final LivePage page;
   private final IoThread io = new IoThread("page");
   private final HttpPort port;
+  private final String secretPath = "/" + UUID.randomUUID();
 
   /// @param recording records `events`
   /// @throws IOException if there is no free port
@@ -88,8 +99,15 @@ final class PageServer implements Routes, AutoCloseable {
     return HttpPort.bind(address, this, CONNECTIONS_MAX, io, tls);
   }
 
-  String address() {
-    return "http://" + Ports.HOST + ":" + port.port();
+  /// Whether the nodes would refuse other users of this machine.
+  private boolean isPrivate() {
+    ClientCredentials owner = cluster.credentials();
+    return owner.identity() != null || owner.token().get() != null;
+  }
+
+  URI address() {
+    return URI.create(
+        "http://" + Ports.HOST + ":" + port.port() + (isPrivate() ? secretPath + "/" : ""));
   }
 
   @Override
@@ -97,11 +115,33 @@ final class PageServer implements Routes, AutoCloseable {
     Thread.ofVirtual().name(request.path()).start(() -> done.accept(answer(request)));
   }
 
-  private RouteResponse answer(RouteRequest request) {
+  /// The request without the secret in its path.
+  ///
+  /// @throws RequestException if it may come from another user or another site
+  private RouteRequest admit(RouteRequest request) {
+    if (request.method().equals("POST") && request.provenance().foreign(List.of())) {
+      throw RequestException.foreignPage();
+    }
+    if (request.provenance().mayBeRebound(List::of)) {
+      throw RequestException.unknownHost();
+    }
+    String path = request.path();
+    byte[] start = Arrays.copyOf(path.getBytes(UTF_8), secretPath.length());
+    if (MessageDigest.isEqual(start, secretPath.getBytes(UTF_8))) {
+      return request.withPath(path.substring(secretPath.length()));
+    }
+    if (isPrivate()) {
+      throw new RequestException(
+          ErrorCode.DENIED,
+          "this cluster has TLS or users, so its web UI serves only its owner",
+          "type 'open' at the cluster's prompt");
+    }
+    return request;
+  }
+
+  private RouteResponse answer(RouteRequest sent) {
     try {
-      if (request.method().equals("POST") && request.provenance().foreign(List.of())) {
-        throw RequestException.foreignPage();
-      }
+      RouteRequest request = admit(sent);
       return switch (request.route()) {
         case "GET /" -> page.page();
         case "GET /v1/events" -> page.events(request, Map.of());

@@ -15,6 +15,7 @@ import io.raftctl.lab.script.ClusterPages;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.live.LiveEvents;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -77,7 +78,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
   }
 
   /// The address of the live page, which is served from now on.
-  synchronized String address() {
+  synchronized URI address() {
     startRecording();
     if (server == null) {
       try {
@@ -93,7 +94,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
 
   @Override
   public String open() {
-    String address = address();
+    URI address = address();
     new PageOpener(console.env()).open(address);
     return "opened " + address;
   }

@@ -22,6 +22,8 @@ import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.system.process.ProcessExit;
 import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.RefusalKind;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -72,9 +74,17 @@ public final class ForegroundNode {
   /// The addresses that other hosts reach, as in `A or B`; empty if there are none.
   public static String exposed(List<Address> ports) {
     return ports.stream()
-        .filter(port -> !port.isLoopback())
+        .filter(port -> !resolvesToLoopback(port))
         .map(Address::toString)
         .collect(Collectors.joining(" or "));
+  }
+
+  private static boolean resolvesToLoopback(Address port) {
+    try {
+      return InetAddress.getByName(port.host()).isLoopbackAddress();
+    } catch (UnknownHostException e) {
+      return false; // The name may resolve a moment later.
+    }
   }
 
   /// The node's id, cluster, addresses and data directory, for `-o json`.

@@ -1,6 +1,7 @@
 package io.raftctl.cli.node;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Subcommand;
@@ -16,6 +17,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// `node`: runs one node of a cluster until it is stopped.
@@ -37,9 +39,7 @@ public final class NodeCommand extends Subcommand {
     Run one node of a cluster until it is stopped.
 
     RAFTCTL_ID sets --id, and so on. Exit codes: 2 wrong settings; 5 not admitted; 6 I/O failed.
-
     Examples:
-      raftctl node --id 4 --listen 127.0.0.1:8084 --http 127.0.0.1:9094 --join 127.0.0.1:8081
       raftctl node --id 2 --http 127.0.0.1:9092 --peers 1=127.0.0.1:8081,2=127.0.0.1:8082
     """;
   }
@@ -49,13 +49,17 @@ public final class NodeCommand extends Subcommand {
     Console console = report.console();
 
     NodeLog log = options.log(console);
-    NodeTls tls = options.tls(console.env(), console.directory(), log::warn);
+    NodeHosts hosts = options.hosts(console.env(), console.directory());
+    NodeTls tls = options.tls(console.env(), console.directory(), hosts, log::warn);
     NodeSettings settings = options.settings(console.env(), console.directory(), tls);
     ExecSettings exec = options.exec(console.env());
-    boolean insecure = options.insecure(console.env());
+    if (!options.insecure(console.env())) {
+      requireProtection(
+          tls, List.of(settings.network().listen(), settings.network().http()), log::warn);
+    }
     return ForegroundNode.run(
         settings,
-        current -> start(current, exec, insecure, log, report),
+        current -> start(current, exec, hosts, log, report),
         log,
         ("add it with 'raftctl member add %s=HOST:PORT', start it again, and run 'raftctl member"
                 + " promote %s'; or correct --cluster")
@@ -65,17 +69,14 @@ public final class NodeCommand extends Subcommand {
   private ForegroundNode start(
       NodeSettings settings,
       @Nullable ExecSettings exec,
-      boolean insecure,
+      NodeHosts hosts,
       NodeLog log,
       Report report) {
     Console console = report.console();
     NodeTls tls = settings.network().tls();
     ForegroundNode node = ForegroundNode.start(settings, exec, log, report);
     NodeServer server = node.server();
-    String warning = warning(tls, List.of(server.listening(), server.http()));
-    if (!warning.isEmpty() && !insecure) {
-      log.warn(warning);
-    }
+    hosts.follow(server::address);
     String other = otherHolder(tls, settings.id().value(), server.address());
     if (!other.isEmpty()) {
       log.warn(other);
@@ -88,16 +89,26 @@ public final class NodeCommand extends Subcommand {
     return node;
   }
 
-  /// Warns of ports that other hosts reach without TLS; empty if there are none.
-  static String warning(@Nullable NodeTls tls, List<Address> ports) {
-    String open = ForegroundNode.exposed(ports);
-    if (open.isEmpty() || (tls != null && tls.mode() == NodeTls.Mode.REQUIRE)) {
-      return "";
+  /// Refuses ports that other hosts reach without TLS. A node on its way to TLS only gets a
+  /// warning.
+  static void requireProtection(@Nullable NodeTls tls, List<Address> ports, Consumer<String> log) {
+    if (tls != null && tls.mode() == NodeTls.Mode.REQUIRE) {
+      return;
     }
-    String remedy = tls == null ? "TLS (docs/operate/security.md)" : "--tls-mode require";
-    return "everybody who reaches %s can read and change the data; use %s, or --insecure if a"
-            .formatted(open, remedy)
-        + " firewall protects the node";
+    String open = ForegroundNode.exposed(ports);
+    if (open.isEmpty()) {
+      return;
+    }
+    if (tls == null) {
+      throw ClusterException.usage(
+          "without TLS, everybody who reaches " + open + " could read and change the data",
+          "add --secret-file with the file from 'raftctl cert secret', or --insecure if a firewall"
+              + " protects the node (docs/operate/security.md)");
+    }
+    log.accept(
+        "everybody who reaches "
+            + open
+            + " can read and change the data until all nodes have --tls-mode require");
   }
 
   /// Warns that other nodes will refuse this one, because its certificate belongs to another node

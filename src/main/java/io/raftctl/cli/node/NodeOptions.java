@@ -10,6 +10,8 @@ import io.raftctl.cli.command.TlsOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.security.SecretFile;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeSettings;
@@ -58,6 +60,9 @@ final class NodeOptions {
           "--join", "HOST:PORT,...", "Members of a running cluster that the node is to join.");
   private final OptionSpec rejoin =
       syntax.flag("--rejoin", "Return under the same id after a lost or rolled-back disk.");
+  private final OptionSpec bootstrapMajority =
+      syntax.flag(
+          "--bootstrap-majority", "Begin a new cluster without waiting for all of --peers.");
   private final OptionSpec data =
       syntax.dataDirectory(
           "--data-dir", "Directory of the write-ahead log (default: raftctl-data/ID).");
@@ -107,6 +112,11 @@ final class NodeOptions {
           "TIME",
           "Skip a command if the program takes longer; 0s: never (default: 1m).");
 
+  private final OptionSpec tlsHosts =
+      syntax.option(
+          "--tls-host",
+          "HOST,...",
+          "With --secret-file: more names of this node, such as a service's.");
   private final OptionSpec tlsMode =
       syntax.option(
           "--tls-mode",
@@ -120,9 +130,7 @@ final class NodeOptions {
           List.of("TLS1.2", "TLS1.3"),
           "Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).");
   private final OptionSpec insecure =
-      syntax.flag("--insecure", "Do not warn if other hosts can reach the node without TLS.");
-  private final OptionSpec strictAuth =
-      syntax.flag("--strict-auth", "Use the stricter rules for users; see docs/operate/users.md.");
+      syntax.flag("--insecure", "Listen beyond loopback without TLS, open to everybody.");
   private final OptionSpec logLevel =
       syntax.option(
           "--log-level", "LEVEL", NodeLog.LEVELS, "debug, info (default), warn or error.");
@@ -137,6 +145,10 @@ final class NodeOptions {
   // For the nodes of `local-cluster --paper`.
   private final OptionSpec paper = hiddenFlag("--paper", "Run without PreVote and CheckQuorum.");
 
+  NodeOptions() {
+    var _ = hiddenFlag("--strict-auth", "Has no effect: the strict rules always apply.");
+  }
+
   private OptionSpec hiddenFlag(String name, String description) {
     return syntax.add(
         OptionSpec.builder(name).type(boolean.class).hidden(true).description(description));
@@ -146,9 +158,9 @@ final class NodeOptions {
     return Options.isSet(exitWithStdin);
   }
 
-  /// Whether to omit the warning that other hosts can reach the node without TLS.
+  /// Whether other hosts may reach the node without TLS.
   boolean insecure(Map<String, String> env) {
-    return Options.isSet(insecure) || value("RAFTCTL_INSECURE", env, "no", NodeOptions::parseYes);
+    return isOn(insecure, env);
   }
 
   String id(Map<String, String> env) {
@@ -164,18 +176,36 @@ final class NodeOptions {
         value(logFormat, env, "text", it -> Options.oneOf(it, "text", "json")).equals("json"));
   }
 
+  /// The hosts for a certificate from a secret file.
+  NodeHosts hosts(Map<String, String> env, Path directory) {
+    NodeSettings plain = settings(env, directory, null);
+    List<String> further =
+        value(
+            tlsHosts, env, "", text -> CertifiedName.ofNode("", Endpoints.elements(text)).hosts());
+    return new NodeHosts(
+        List.of(plain.members().get(plain.id()), plain.network().listen(), plain.network().http()),
+        further);
+  }
+
   /// The use of TLS, or null.
   ///
   /// @param log receives a line when changed certificates have been loaded, or cannot be
   /// @throws ClusterException if a setting is missing or a file is unusable
-  @Nullable NodeTls tls(Map<String, String> env, Path directory, Consumer<String> log) {
-    TlsIdentity identity = tls.identity(env, directory, log);
+  @Nullable NodeTls tls(
+      Map<String, String> env, Path directory, NodeHosts hosts, Consumer<String> log) {
+    TlsIdentity identity =
+        tls.identity(env, directory, file -> SecretFile.ofNode(file, id(env), hosts), log);
+    if (tlsHosts.getValue() != null && (identity == null || !identity.hasSecret())) {
+      throw ClusterException.usage(
+          "--tls-host needs --secret-file",
+          "other certificates get their hosts from 'cert issue --host'");
+    }
     if (identity == null) {
       for (OptionSpec option : List.of(tlsMode, tlsMinVersion)) {
         if (!text(option, env).isEmpty()) {
           throw ClusterException.usage(
               option.longestName() + " needs certificates",
-              "add --tls-ca, --tls-cert and --tls-key");
+              "add --secret-file, or --tls-ca, --tls-cert and --tls-key");
         }
       }
       return null;
@@ -238,11 +268,13 @@ final class NodeOptions {
         directory.resolve(folder),
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
-        EtcdSettings.ofNode(
-            value(history, env, "", NodeOptions::parseHistory),
-            Options.isSet(strictAuth)
-                || value("RAFTCTL_STRICT_AUTH", env, "no", NodeOptions::parseYes)),
-        Options.isSet(rejoin) || value("RAFTCTL_REJOIN", env, "no", NodeOptions::parseYes));
+        EtcdSettings.ofNode(value(history, env, "", NodeOptions::parseHistory)),
+        isOn(rejoin, env),
+        isOn(bootstrapMajority, env));
+  }
+
+  private static boolean isOn(OptionSpec flag, Map<String, String> env) {
+    return Options.isSet(flag) || value(Options.variable(flag), env, "no", NodeOptions::parseYes);
   }
 
   /// Refuses a --peers or --join without a node, because the node would then start a new cluster of

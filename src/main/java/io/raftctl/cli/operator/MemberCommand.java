@@ -14,11 +14,13 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
+import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `member`: shows and changes the members of the cluster.
@@ -213,9 +215,17 @@ public final class MemberCommand extends Subcommand {
                 node.address(),
                 member,
                 status.cluster(),
-                cluster.credentials().identity() == null
-                    ? ""
-                    : " --tls-ca FILE --tls-cert FILE --tls-key FILE"));
+                securityOptions(node, cluster.credentials().identity())));
+  }
+
+  private static String securityOptions(ClusterStatus.Row node, @Nullable TlsIdentity identity) {
+    if (identity != null) {
+      return identity.hasSecret()
+          ? " --secret-file FILE"
+          : " --tls-ca FILE --tls-cert FILE --tls-key FILE";
+    }
+    Address address = Address.endpointOrNull(node.address());
+    return address == null || address.isLoopback() ? "" : " --insecure";
   }
 
   private static Table table(Members members) {

@@ -10,6 +10,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.submit.ExactReply;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
@@ -193,7 +194,7 @@ public final class ElectCommand extends Subcommand {
       json.put("fence", leader.createRevision());
       report.line(json);
     } else {
-      KeyText.value(leader.value(), report);
+      ExactReply.print(leader.value(), report);
     }
   }
 }

@@ -10,7 +10,7 @@ import io.raftctl.cli.command.ConsistencyOption;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.submit.Submission;
+import io.raftctl.cli.submit.ExactReply;
 import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
@@ -73,7 +73,6 @@ public final class GetCommand extends Subcommand {
     CMD stands after --, and reads the job from standard input. get exits with its code.
 
     Examples:
-      raftctl get greeting
       value=$(raftctl get greeting) || echo 'no greeting'
       raftctl get greeting --consistency stale -o json   # and its age
       raftctl get greeting --revision 0 -o json   # and its revision
@@ -110,7 +109,7 @@ public final class GetCommand extends Subcommand {
               NegativeCode.NEGATIVE, "cannot get '" + name + "': " + read.reply(), "");
     }
     Bytes exact =
-        Submission.mayBeAltered(read.reply())
+        ExactReply.isNeededFor(read.reply())
             ? store.value(Bytes.of(name), consistency.stale())
             : null;
     Bytes value = exact == null ? Bytes.of(read.reply()) : exact;
@@ -163,7 +162,7 @@ public final class GetCommand extends Subcommand {
     if (Options.isSet(raw)) {
       report.console().out().writeBytes(value.shared());
     } else {
-      KeyText.value(value, report);
+      ExactReply.print(value, report);
     }
   }
 

@@ -74,17 +74,4 @@ final class KeyText {
     String value = pair.isDeletion() ? "" : " " + CommandText.quote(pair.value());
     report.line(pair.modRevision() + " " + KeyJson.type(pair) + key + value);
   }
-
-  /// Prints text as a line, and other bytes exactly as they are, so that they can go into a file. A
-  /// terminal gets those as escapes.
-  static void value(Bytes value, Report report) {
-    String text = value.exactText();
-    if (text != null) {
-      report.line(text);
-    } else if (report.console().printsToTerminal()) {
-      report.line(CommandText.quote(value));
-    } else {
-      report.console().out().writeBytes(value.toArray());
-    }
-  }
 }

@@ -7,7 +7,7 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.ConsistencyOption;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.submit.Submission;
+import io.raftctl.cli.submit.ExactReply;
 import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
@@ -56,7 +56,7 @@ public final class KeysCommand extends Subcommand {
           "the state machine does not list keys: " + reply,
           "send a command that it knows with 'raftctl submit'");
     }
-    List<Bytes> exact = Submission.mayBeAltered(reply) ? exact(reply, cluster) : null;
+    List<Bytes> exact = ExactReply.isNeededFor(reply) ? exact(reply, cluster) : null;
     if (report.json()) {
       JsonObject json = new JsonObject();
       KeyText.addKeys(
@@ -82,8 +82,8 @@ public final class KeysCommand extends Subcommand {
     TreeSet<Bytes> starts = new TreeSet<>();
     for (String line : reply.lines().toList()) {
       String key = CommandText.unquote(line);
-      if (Submission.mayBeAltered(key)) {
-        starts.add(Bytes.of(key.substring(0, key.indexOf(Submission.REPLACEMENT))));
+      if (ExactReply.isNeededFor(key)) {
+        starts.add(Bytes.of(key.substring(0, key.indexOf(ExactReply.REPLACEMENT))));
       } else {
         texts.add(Bytes.of(key));
       }
@@ -97,7 +97,7 @@ public final class KeysCommand extends Subcommand {
     }
     Bytes common = prefix.getValue() == null ? Bytes.EMPTY : Bytes.of(prefix.getValue());
     Stream<Bytes> others =
-        read.stream().filter(key -> key.startsWith(common) && Submission.mayBeAltered(key.text()));
+        read.stream().filter(key -> key.startsWith(common) && ExactReply.isNeededFor(key.text()));
     return Stream.concat(texts.stream(), others).sorted().toList();
   }
 }

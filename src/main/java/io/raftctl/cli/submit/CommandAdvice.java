@@ -2,6 +2,9 @@ package io.raftctl.cli.submit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,12 +25,18 @@ final class CommandAdvice {
   private static final String BARE_PUT =
       "\\s*+put\\s++(?:\"[^\"]*+\"|\\S++)(?!\\s++\"[^\"]*+\"\\s*+$)";
 
-  /// Longer commands come from programs.
-  private static final int CHECKED_BYTES_MAX = 4096;
+  /// Of a long command, only so many bytes at each end are checked.
+  private static final int CHECKED_BYTES = 2048;
 
-  private record Pitfall(Pattern command, String warning) {
-    Pitfall(String command, String warning) {
-      this(Pattern.compile(command), warning);
+  /// @param isFatal whether the command would ignore a condition, or write another key. It is then
+  ///   not sent
+  record Pitfall(Pattern command, boolean isFatal, String message, String hint) {
+    Pitfall(String command, boolean isFatal, String message, String hint) {
+      this(Pattern.compile(command, Pattern.DOTALL), isFatal, message, hint);
+    }
+
+    Problem problem() {
+      return new Problem(ErrorCode.USAGE, message, hint);
     }
   }
 
@@ -37,26 +46,41 @@ final class CommandAdvice {
         List.of(
             new Pitfall(
                 BARE_PUT + ".*\\s--(if-absent|if-revision|ttl|lease|file)([\\s=].*)?",
-                "the options became part of the value; only 'raftctl put' takes options"),
+                true,
+                "not sent, because the options would become part of the value",
+                "use 'raftctl put' for options, or put the value in double quotes"),
             new Pitfall(
                 "\\s*+(put|keys)\\s++--[a-z].*",
-                "the option was taken as a key; text commands have no such options"),
+                true,
+                "not sent, because the option would be taken as a key",
+                "text commands have no options; put such a key in double quotes"),
+            new Pitfall(
+                "\\s*+(put|cas|incr)\\s++'[^']*+'(\\s.*)?",
+                true,
+                "not sent, because the single quotes would become part of the key",
+                "use double quotes"),
             new Pitfall(
                 "\\s*+(put|get|del|cas|incr|keys)\\s++(\\S++\\s++)?'[^']*+'(\\s.*)?",
-                "the single quotes became part of the key or value; use double quotes"),
+                false,
+                "the single quotes became part of the key or value",
+                "use double quotes"),
             new Pitfall(
                 BARE_PUT + "\\s++\\S.*\\s#\\s.*",
-                "the text from # on became part of the value; text commands have no comments"),
+                false,
+                "the text from # on became part of the value",
+                "text commands have no comments"),
             new Pitfall(
                 BARE_PUT + "\\s++\\S.*\\s",
-                "the spaces at the end became part of the value; remove them, or use double"
-                    + " quotes"));
+                false,
+                "the spaces at the end became part of the value",
+                "remove them, or use double quotes"));
   }
 
   private CommandAdvice() {}
 
-  /// A warning about a command that the store accepts; null if it looks intended.
-  static @Nullable String warning(byte[] command) {
+  /// The likely mistake in a command that the store accepts; null if it looks intended.
+  static @Nullable Pitfall pitfall(byte[] whole) {
+    byte[] command = ends(whole);
     if (!isSuspicious(command)) {
       return null;
     }
@@ -64,14 +88,22 @@ final class CommandAdvice {
     String text = new String(command, UTF_8).replace("\\\\", "__").replace("\\\"", "__");
     return Pitfalls.ALL.stream()
         .filter(pitfall -> pitfall.command.matcher(text).matches())
-        .map(Pitfall::warning)
         .findFirst()
         .orElse(null);
   }
 
+  private static byte[] ends(byte[] command) {
+    if (command.length <= 2 * CHECKED_BYTES) {
+      return command;
+    }
+    byte[] ends = Arrays.copyOf(command, 2 * CHECKED_BYTES);
+    System.arraycopy(command, command.length - CHECKED_BYTES, ends, CHECKED_BYTES, CHECKED_BYTES);
+    return ends;
+  }
+
   /// A quick check that excludes nearly all lines of a bulk load.
   private static boolean isSuspicious(byte[] command) {
-    for (int at = 0; at < command.length && command.length <= CHECKED_BYTES_MAX; at++) {
+    for (int at = 0; at < command.length; at++) {
       boolean isSpace = command[at] == ' ' || command[at] == '\t';
       if (isSpace && (at == command.length - 1 || "-'#".indexOf(command[at + 1]) >= 0)) {
         return true;

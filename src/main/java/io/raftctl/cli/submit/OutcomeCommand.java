@@ -10,6 +10,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
 import java.io.IOException;
@@ -63,8 +64,12 @@ public final class OutcomeCommand extends Subcommand {
         JsonObject json = JsonData.of("state", "applied");
         json.putAll(Submission.json(first));
         report.print("applied at index " + first.index() + "\n" + first.reply(), json);
-        if (Submission.mayBeAltered(first.reply())) {
-          Submission.warn(report);
+        if (ExactReply.isNeededFor(first.reply())) {
+          // The cluster remembers only the reply, so the key is not known.
+          report.warn(
+              WarningCode.ALTERED,
+              "U+FFFD in the reply may stand for bytes that are not text; 'raftctl get K' shows"
+                  + " them");
         }
         yield ExitCode.DONE;
       }

@@ -1,6 +1,7 @@
 package io.raftctl.cli.submit;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
@@ -8,11 +9,15 @@ import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.WarningCode;
+import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.Indeterminate;
 import io.raftctl.client.Outcome.NotApplied;
+import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
+import io.raftctl.store.CommandText;
+import io.raftctl.store.request.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// `submit -`: submits one command per line of standard input, many at once and in order.
@@ -58,12 +62,19 @@ final class StreamSubmission {
 
   /// @param number the number of the line; 0 for the end of the input
   /// @param bytes its part of [#UNDER_WAY_BYTES_MAX]
+  /// @param command null if it is a put, whose reply needs no second look
   /// @param failure the error that ended the reading; null in all other cases
+  @SuppressWarnings("ArrayRecordComponent") // Lines are never compared.
   private record Line(
-      long number, int bytes, CompletableFuture<Outcome> outcome, @Nullable IOException failure) {}
+      long number,
+      int bytes,
+      byte @Nullable [] command,
+      CompletableFuture<Outcome> outcome,
+      @Nullable IOException failure) {}
 
   private final StreamClient client;
-  private final Supplier<Problem> tooLarge;
+  private final ClusterClient cluster;
+  private final StoreClient store;
   private final Report report;
   private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>();
   private final Semaphore room = new Semaphore(UNDER_WAY_BYTES_MAX);
@@ -89,12 +100,10 @@ final class StreamSubmission {
 
   private boolean closed;
 
-  /// Whether a printed reply may lack the exact bytes of a value.
-  private boolean altered;
-
-  /// @param tooLarge gives the refusal of a line that no node takes
-  StreamSubmission(StreamClient client, Supplier<Problem> tooLarge, Report report) {
-    this.tooLarge = tooLarge;
+  /// @param cluster for the requests besides the stream
+  StreamSubmission(StreamClient client, ClusterClient cluster, Report report) {
+    this.cluster = cluster;
+    this.store = new StoreClient(cluster);
     this.client = client;
     this.report = report;
   }
@@ -105,9 +114,6 @@ final class StreamSubmission {
       print();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-    if (altered) {
-      Submission.warn(report); // Once for all lines.
     }
     return conclude();
   }
@@ -126,7 +132,7 @@ final class StreamSubmission {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    lines.add(new Line(0, 0, CompletableFuture.completedFuture(null), failure));
+    lines.add(new Line(0, 0, null, CompletableFuture.completedFuture(null), failure));
   }
 
   /// Submits a line, unless it is empty, once there is room for it among the commands under way.
@@ -137,23 +143,36 @@ final class StreamSubmission {
       return !stopped;
     }
     if (command.length > CommandSize.BYTES_MAX) {
-      return refuse(number, tooLarge.get());
+      return refuse(number, cluster.tooLarge());
     }
-    String warning = CommandAdvice.warning(command);
-    if (warning != null) {
-      warnings.putIfAbsent(warning, number);
+    CommandAdvice.Pitfall pitfall = CommandAdvice.pitfall(command);
+    try {
+      if (pitfall != null && !pitfall.isFatal()) {
+        warnings.putIfAbsent(pitfall.problem().line(), number);
+      } else if (pitfall != null && store.exists()) {
+        return refuse(number, pitfall.problem());
+      }
+    } catch (ClusterException e) {
+      return refuse(number, e.problem());
     }
     int bytes = Math.clamp(command.length, COMMAND_BYTES_MIN, UNDER_WAY_BYTES_MAX);
     awaitMemory();
     room.acquire(bytes);
-    return submit(command, new Line(number, bytes, new CompletableFuture<>(), null));
+    return submit(
+        command,
+        new Line(
+            number,
+            bytes,
+            CommandText.isPut(command) ? null : command,
+            new CompletableFuture<>(),
+            null));
   }
 
   private synchronized boolean refuse(long number, Problem problem) {
     if (!stopped) {
       Outcome refused = new Outcome.NotApplied(RequestId.NONE, problem);
       addUnprinted(memory(refused));
-      lines.add(new Line(number, 0, CompletableFuture.completedFuture(refused), null));
+      lines.add(new Line(number, 0, null, CompletableFuture.completedFuture(refused), null));
       stopped = true;
     }
     return false;
@@ -237,29 +256,39 @@ final class StreamSubmission {
     Outcome outcome = line.outcome().join();
     switch (outcome) {
       case Done _ when !notApplied.isEmpty() || !unknown.isEmpty() -> notPrinted++;
-      case Done reply -> {
-        print(line.number(), reply);
-        code = reply.ok() ? code : ExitCode.NEGATIVE;
-        done++;
-      }
+      case Done reply -> print(line, reply);
       case NotApplied _ -> notApplied.add(line);
       case Indeterminate _ -> unknown.add(line);
     }
     addUnprinted(-memory(outcome));
   }
 
-  private void print(long number, Done done) {
-    altered |= Submission.mayBeAltered(done.reply());
-    if (report.json()) {
-      JsonObject json = JsonData.of("line", number);
-      json.putAll(Submission.json(done));
-      report.line(json);
-    } else {
-      report.line(done.reply());
+  private void print(Line line, Done answer) {
+    Bytes reply;
+    try {
+      reply =
+          line.command == null
+              ? Bytes.of(answer.reply())
+              : ExactReply.of(line.command, answer.reply(), cluster);
+    } catch (ClusterException e) {
+      stop();
+      Outcome unread = new NotApplied(answer.requestId(), e.problem());
+      notApplied.add(
+          new Line(line.number, 0, null, CompletableFuture.completedFuture(unread), null));
+      return;
     }
+    if (report.json()) {
+      JsonObject json = JsonData.of("line", line.number);
+      json.putAll(Submission.json(answer, reply));
+      report.line(json);
+    } else if (!ExactReply.print(reply, report)) {
+      report.line("");
+    }
+    code = answer.ok() ? code : ExitCode.NEGATIVE;
+    done++;
     warnings.forEach(
-        (warning, line) -> {
-          if (line == number) {
+        (warning, number) -> {
+          if (number == line.number) {
             report.warn(WarningCode.AMBIGUOUS, "line " + number + ": " + warning);
           }
         });

@@ -10,6 +10,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
+import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.store.CommandText;
 import java.io.IOException;
@@ -57,14 +58,19 @@ public final class SubmitCommand extends Subcommand {
       try (StreamClient stream =
           StreamClient.stoppingAtFirstFailure(cluster, client.timeout(cluster))) {
         ClusterClient single = new ClusterClient(cluster, client.timeout(cluster));
-        return new StreamSubmission(stream, single::tooLarge, report).run();
+        return new StreamSubmission(stream, single, report).run();
       }
     }
     String text = arguments.size() == 1 ? arguments.getFirst() : CommandText.join(arguments);
-    ExitCode code = Submission.submit(client.client(report.console()), text, report);
-    String warning = CommandAdvice.warning(text.getBytes(UTF_8));
-    if (warning != null) {
-      report.warn(WarningCode.AMBIGUOUS, warning);
+    ClusterClient cluster = client.client(report.console());
+    CommandAdvice.Pitfall pitfall = CommandAdvice.pitfall(text.getBytes(UTF_8));
+    // A program behind `--exec` reads its commands in its own way.
+    if (pitfall != null && pitfall.isFatal() && new StoreClient(cluster).exists()) {
+      return report.fail(pitfall.problem());
+    }
+    ExitCode code = Submission.submit(cluster, text, report);
+    if (pitfall != null && !pitfall.isFatal()) {
+      report.warn(WarningCode.AMBIGUOUS, pitfall.problem().line());
     }
     return code;
   }

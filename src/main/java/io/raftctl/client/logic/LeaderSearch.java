@@ -74,6 +74,9 @@ public final class LeaderSearch {
   /// The number of nodes that know no leader, and whose links are cut on purpose.
   private int cutOff;
 
+  /// The first conflict of a node that knows no leader, which is probably the cause; or empty.
+  private String conflict = "";
+
   private boolean decided;
 
   /// @param cluster the id of the cluster; empty if it is not known
@@ -109,6 +112,9 @@ public final class LeaderSearch {
     }
     if (report.leader() == null && !report.leads()) {
       reasons.add(node + " knows no leader");
+      if (conflict.isEmpty() && !report.details().conflicts().isEmpty()) {
+        conflict = "node %s: %s".formatted(report.id(), report.details().conflicts().getFirst());
+      }
       cutOff += report.blocked() || !report.blockedLinks().isEmpty() ? 1 : 0;
     } else if (report.term() == termMax) {
       best = node;
@@ -156,6 +162,6 @@ public final class LeaderSearch {
       all.add(silent + " did not answer");
     }
     return new NotFound(
-        refusal != null ? refusal : Problem.unavailable(String.join(", ", all), ""));
+        refusal != null ? refusal : Problem.unavailable(String.join(", ", all), conflict));
   }
 }

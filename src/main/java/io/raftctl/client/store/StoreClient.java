@@ -71,6 +71,19 @@ public final class StoreClient {
     requireStore(cluster, false);
   }
 
+  /// Whether the cluster has the built-in store, and not a program (`--exec`).
+  public boolean exists() {
+    try {
+      requireStore();
+      return true;
+    } catch (ClusterException e) {
+      if (e.is(ErrorCode.NOT_FOUND)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
   /// Fails if the cluster has no store with revisions. Without this check before a write, the
   /// program of `--exec` would get the bytes of the request.
   private void requireStore(ClusterClient client, boolean stale) {

@@ -67,8 +67,11 @@ public final class NodeProcess {
           "RAFTCTL_MESSAGE_DELAY",
           "RAFTCTL_PEERS",
           "RAFTCTL_READY_FILE",
+          "RAFTCTL_SECRET_FILE",
           "RAFTCTL_TLS_CA",
           "RAFTCTL_TLS_CERT",
+          "RAFTCTL_TLS_HOST",
+          "RAFTCTL_BOOTSTRAP_MAJORITY",
           "RAFTCTL_TLS_KEY",
           "RAFTCTL_TLS_MIN_VERSION",
           "RAFTCTL_TLS_MODE");

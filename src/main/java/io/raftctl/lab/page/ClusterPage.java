@@ -98,7 +98,7 @@ public final class ClusterPage implements Consumer<Event> {
   public static String live(String title, boolean faults, boolean processes, Duration timeout) {
     JsonObject data = new JsonObject();
     data.put("title", title);
-    data.put("stream", "/v1/events");
+    data.put("stream", "v1/events");
     data.put("faults", faults);
     data.put("processes", processes);
     data.put("timeoutMillis", timeout.toMillis());

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.Members;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.api.status.Observation;
@@ -52,7 +53,8 @@ final class RemoteCluster {
   /// same node, since the user knows which addresses this machine can reach.
   static RemoteCluster find(Endpoints given) {
     NodeProbe probe = NodeProbe.far(given.credentials());
-    Members members = new AdminClient(given, TIMEOUT).members();
+    AdminClient admin = new AdminClient(given, TIMEOUT);
+    Members members = admin.members();
     SortedMap<String, String> addresses = new TreeMap<>();
     for (Members.Member member : members.members()) {
       if (!member.votes() && member.kind() != Members.Kind.LEARNER) {
@@ -62,6 +64,12 @@ final class RemoteCluster {
       }
       if (member.address() != null) {
         addresses.put(member.id(), member.address());
+      }
+    }
+    if (!addresses.containsValue(given.all().getFirst().toString())) {
+      // Members of `raftctl etcd` serve clients at other addresses.
+      for (ClusterStatus.Row node : admin.status().nodes()) {
+        addresses.computeIfPresent(node.id(), (_, _) -> node.endpoint());
       }
     }
     for (Address endpoint : given.all()) {

@@ -42,6 +42,9 @@ public final class FormatVersion {
   /// The formats that release 0.7.0 adds: configurations in which a removed node is a member again.
   public static final int RELEASE_0_7 = 8;
 
+  /// The formats that release 0.8.0 adds: greetings with which nodes prove that they are members.
+  public static final int RELEASE_0_8 = 9;
+
   /// The version that every peer must understand: that of the last release.
   public static final int FLOOR = RELEASE_0_7;
 
@@ -49,7 +52,7 @@ public final class FormatVersion {
   public static final String FLOOR_RELEASE = "0.7.0";
 
   /// The newest version that this release understands.
-  public static final int NEWEST = RELEASE_0_7;
+  public static final int NEWEST = RELEASE_0_8;
 
   private FormatVersion() {}
 }

@@ -9,21 +9,12 @@ import java.util.List;
 /// @param hasGateway whether these ports serve the JSON gateway
 /// @param origins the web pages that may use the gateway from another site (CORS); `*` for all
 /// @param passwordCost the cost of bcrypt for new passwords
-/// @param hasStrictAuth whether the list of members and renewals need a user, and compactions root
 public record ClientApiOptions(
-    GrpcOptions grpc,
-    boolean hasGateway,
-    List<String> origins,
-    int passwordCost,
-    boolean hasStrictAuth) {
-  public static final ClientApiOptions DEFAULT = ofNode(false);
+    GrpcOptions grpc, boolean hasGateway, List<String> origins, int passwordCost) {
+  public static final ClientApiOptions DEFAULT =
+      new ClientApiOptions(GrpcOptions.DEFAULT, true, List.of(), Passwords.COST_DEFAULT);
 
   public ClientApiOptions {
     origins = List.copyOf(origins);
-  }
-
-  static ClientApiOptions ofNode(boolean hasStrictAuth) {
-    return new ClientApiOptions(
-        GrpcOptions.DEFAULT, true, List.of(), Passwords.COST_DEFAULT, hasStrictAuth);
   }
 }

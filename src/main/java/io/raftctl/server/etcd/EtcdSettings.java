@@ -7,7 +7,6 @@ import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.lifecycle.AssembledServices;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreUpkeep;
-import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import java.util.regex.Pattern;
 /// How a node serves clients of etcd.
 ///
 /// @param clients further ports for clients, besides the one for clients and nodes
-/// @param members further addresses on which the node serves other nodes, and clients too
+/// @param members further addresses on which the node serves other nodes
 /// @param monitoring ports with metrics and the health of the node only
 /// @param attributes the name and the URLs that lists of members show. A URL with port 0 gets the
 ///   port of the listener at the same position in `clients`
@@ -53,7 +52,7 @@ public record EtcdSettings(
   public static final String STORAGE_VERSION = "3.6.0";
 
   /// The settings of a node with one address for clients and nodes.
-  public static final EtcdSettings DEFAULT = ofNode(0, false);
+  public static final EtcdSettings DEFAULT = ofNode(0);
 
   /// The end of a URL whose port the system chooses.
   private static final Pattern ANY_PORT = Pattern.compile(":0/?$");
@@ -65,7 +64,7 @@ public record EtcdSettings(
   }
 
   /// The default settings, with a limit of the history.
-  public static EtcdSettings ofNode(long historyBytes, boolean hasStrictAuth) {
+  public static EtcdSettings ofNode(long historyBytes) {
     return new EtcdSettings(
         List.of(),
         List.of(),
@@ -80,13 +79,7 @@ public record EtcdSettings(
         Logins.Lifetime.DEFAULT,
         true,
         1,
-        ClientApiOptions.ofNode(hasStrictAuth));
-  }
-
-  /// The newest version of etcd whose rules of access the node has. Clients choose their features
-  /// by it, and scanners their advisories. The strict rules make no difference while Auth is off.
-  public String version(UserTable users) {
-    return api.hasStrictAuth() || !users.isEnabled() ? VERSION : "3.6.5";
+        ClientApiOptions.DEFAULT);
   }
 
   public AssembledServices.Settings ofServices() {
@@ -94,7 +87,6 @@ public record EtcdSettings(
     return new AssembledServices.Settings(
         operationsMax,
         requestBytesMax,
-        api.hasStrictAuth(),
         loginLifetime,
         api.passwordCost(),
         retention,

@@ -86,7 +86,7 @@ public final class MaintenanceMethods {
     StatusResponse.Builder reply =
         StatusResponse.newBuilder()
             .setHeader(ids.header(keys.revision()))
-            .setVersion(settings.version(store.localUsers()))
+            .setVersion(EtcdSettings.VERSION)
             .setStorageVersion(EtcdSettings.STORAGE_VERSION)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setDbSizeQuota(

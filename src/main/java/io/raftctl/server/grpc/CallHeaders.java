@@ -123,6 +123,11 @@ public final class CallHeaders {
     return new ForwardTag(fields.getLong(), fields.getLong());
   }
 
+  /// Whether the sender says that it is a node. Only its credentials can prove that.
+  static boolean isFromMember(Metadata headers) {
+    return headers.containsKey(HISTORY);
+  }
+
   /// The cluster of the calling node; [ClusterIdentity#NONE] for a client.
   static ClusterIdentity history(Metadata headers) {
     byte[] history = headers.get(HISTORY);

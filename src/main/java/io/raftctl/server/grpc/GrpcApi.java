@@ -36,13 +36,20 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcApi {
   private final Node node;
   private final AccessControl access;
+  private final boolean onlyMembers;
   private final LeaderRequirement requirement;
   private final RequestReports reports;
 
+  /// @param onlyMembers whether to refuse calls that no node has sent
   public GrpcApi(
-      Node node, AccessControl access, LeaderRequirement requirement, RequestReports reports) {
+      Node node,
+      AccessControl access,
+      boolean onlyMembers,
+      LeaderRequirement requirement,
+      RequestReports reports) {
     this.node = node;
     this.access = access;
+    this.onlyMembers = onlyMembers;
     this.requirement = requirement;
     this.reports = reports;
   }
@@ -109,6 +116,9 @@ public final class GrpcApi {
     Cancellation cancellation = guarded == null ? new Cancellation() : guarded.cancellation();
     Replies<A> replies = new Replies<>(call, api, headers, report, cancellation);
     try {
+      if (onlyMembers && !CallHeaders.isFromMember(headers)) {
+        throw RequestException.onlyMembers();
+      }
       PeerAdmission.requireSameHistory(node, CallHeaders.history(headers));
       Caller caller =
           CallHeaders.read(report.admitted(method.admit(access, client, api)), headers)

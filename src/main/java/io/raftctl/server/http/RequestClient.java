@@ -28,6 +28,9 @@ public final class RequestClient {
   /// The user for whom a node passes on a request, in hexadecimal digits.
   private static final String USER = "Raftctl-User";
 
+  /// Marks the requests that a node passes on.
+  static final String MEMBER = "Raftctl-Member";
+
   /// The gateway of etcd passes headers that begin with `Grpc-Metadata-` on as metadata.
   private static final List<String> TOKEN_HEADERS =
       List.of("Grpc-Metadata-Token", "Authorization", "Grpc-Metadata-Authorization");
@@ -70,7 +73,9 @@ public final class RequestClient {
   /// because this one may be cut off from the last change of the users.
   public static Map<String, String> onBehalfOf(Caller caller) {
     String user = caller.permissions().user();
-    return user == null ? Map.of() : Map.of(USER, HexFormat.of().formatHex(user.getBytes(UTF_8)));
+    return user == null
+        ? Map.of(MEMBER, "1")
+        : Map.of(MEMBER, "1", USER, HexFormat.of().formatHex(user.getBytes(UTF_8)));
   }
 
   private static @Nullable String user(HttpHeaders headers) {

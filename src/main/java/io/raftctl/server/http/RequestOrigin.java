@@ -3,7 +3,9 @@ package io.raftctl.server.http;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,29 +22,36 @@ import org.jspecify.annotations.Nullable;
 ///   node. An attacker could otherwise point a name of his own to this node (DNS rebinding).
 /// - A browser that sends neither is refused, because any site may have caused the request.
 ///
+/// After DNS rebinding, a page can also read the answers. So reads get the check of the host too.
+///
 /// @param site `Sec-Fetch-Site`
 /// @param origin `Origin`
 /// @param host `Host`
 /// @param isTls whether the request came over TLS
 /// @param browser whether the client looks like a browser
+/// @param mayBeBrowser whether it has a header that browsers always send. In Firefox, a script can
+///   replace `User-Agent`
 public record RequestOrigin(
     @Nullable String site,
     @Nullable String origin,
     @Nullable String host,
     boolean isTls,
-    boolean browser) {
+    boolean browser,
+    boolean mayBeBrowser) {
   private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[[0-9a-f:.]+]");
 
   static RequestOrigin of(HttpHeaders headers, boolean isTls) {
     String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
-    // All browsers begin their name with this, and no page can change it.
+    // All browsers begin their name with this.
     boolean browser = agent.startsWith("Mozilla/") && !agent.contains("PowerShell/");
     return new RequestOrigin(
         headers.get("Sec-Fetch-Site"),
         headers.get(HttpHeaderNames.ORIGIN),
         headers.get(HttpHeaderNames.HOST),
         isTls,
-        browser || headers.contains(HttpHeaderNames.REFERER));
+        browser || headers.contains(HttpHeaderNames.REFERER),
+        // Node.js sends both. Browsers send the second one only together with `Sec-Fetch-Site`.
+        headers.contains(HttpHeaderNames.ACCEPT_LANGUAGE) && !headers.contains("Sec-Fetch-Mode"));
   }
 
   /// Whether a page of another site may have caused the request.
@@ -58,6 +67,16 @@ public record RequestOrigin(
     return isTls
         ? !origin.equalsIgnoreCase("https://" + host)
         : !(origin.equalsIgnoreCase("http://" + host) && known(host, names));
+  }
+
+  /// Whether a browser has reached this node by a name that another site may control.
+  ///
+  /// @param names gives the hosts of this node and its peers
+  public boolean mayBeRebound(Supplier<List<String>> names) {
+    return !isTls
+        && site == null
+        && (browser || mayBeBrowser || origin != null)
+        && !known(host, names.get());
   }
 
   private static boolean known(@Nullable String hostAndPort, Collection<String> names) {

@@ -57,7 +57,8 @@ public record RouteRequest(
           "Last-Event-ID",
           "Prefer",
           "Grpc-Metadata-Hasleader",
-          "Grpc-Timeout");
+          "Grpc-Timeout",
+          RequestClient.MEMBER);
 
   /// Decodes the path strictly: two keys of the store must not become the same one.
   ///
@@ -122,9 +123,29 @@ public record RouteRequest(
         ofClient);
   }
 
+  public RouteRequest withPath(String other) {
+    return new RouteRequest(
+        method,
+        other,
+        query,
+        repeated,
+        provenance,
+        client,
+        headers,
+        body,
+        onDisconnect,
+        memory,
+        cancellation);
+  }
+
   /// The route as `GET /path`. HEAD has the route of GET; the connection leaves out the body.
   public String route() {
     return (method.equals("HEAD") ? "GET" : method) + " " + path;
+  }
+
+  /// Whether the sender says that it is a node. Only its credentials can prove that.
+  public boolean isFromMember() {
+    return headers.containsKey(RequestClient.MEMBER);
   }
 
   /// The body, which is a JSON object with no other fields than these.

@@ -27,7 +27,7 @@ final class TlsGate extends ByteToMessageDecoder {
   private static final byte[] HTTP2 = "PRI".getBytes(US_ASCII);
 
   private static final String NO_PLAIN_TEXT = "this node speaks TLS only";
-  private static final String HINT = "give --tls-ca, --tls-cert and --tls-key, or use https";
+  private static final String HINT = "give --secret-file or --tls-ca, or use https";
 
   private final PortTls tls;
   private final boolean hasHttp2;

@@ -1,5 +1,6 @@
 package io.raftctl.server.routes;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.ResponseBody;
@@ -9,6 +10,7 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
@@ -18,8 +20,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Keys over plain HTTP, for `curl` and for programs without a client of etcd.
@@ -27,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// `/kv/KEY` is a key. Its value is the body, and the revision of its last change is the ETag, so a
 /// PUT with `If-Match` is a compare-and-set.
 public final class KeyRoutes {
+  /// A list asks the leader for the leases of so many keys at once.
+  private static final int PART_KEYS = 256;
+
   private final StoreService store;
 
   public KeyRoutes(StoreService store) {
@@ -49,7 +57,8 @@ public final class KeyRoutes {
     Request read = Request.Range.of(key.isEmpty() ? KeyRange.from(key.with(0)) : keys);
     List<KeyValue> found = execute(caller, read, Result.Range.class).pairs();
     if (isPrefix) {
-      return RouteResponse.inPieces("application/x-ndjson", 0, target -> write(found, target))
+      return RouteResponse.inPieces(
+              "application/x-ndjson", 0, target -> write(found, caller, target))
           .whileAllowed(check);
     }
     if (found.isEmpty()) {
@@ -96,13 +105,33 @@ public final class KeyRoutes {
   }
 
   /// Writes a JSON object for each key.
-  private static void write(List<KeyValue> pairs, OutputStream target) throws IOException {
+  private void write(List<KeyValue> pairs, Caller caller, OutputStream target) throws IOException {
     Writer lines = ResponseBody.textWriter(target);
-    for (KeyValue pair : pairs) {
-      KeyLines.write(pair, whole -> KeyJson.of(whole, false), lines);
-      lines.write('\n');
+    for (Iterator<KeyValue> rest = pairs.iterator(); rest.hasNext(); ) {
+      List<KeyValue> part = new ArrayList<>();
+      Map<Long, CompletableFuture<LeaseService.State>> leases = new TreeMap<>();
+      while (rest.hasNext() && part.size() < PART_KEYS) {
+        part.add(rest.next());
+        if (part.getLast().lease() != 0) {
+          leases.computeIfAbsent(
+              part.getLast().lease(), id -> store.leases().timeToLive(caller, id, false));
+        }
+      }
+      for (KeyValue pair : part) {
+        KeyLines.write(pair, whole -> json(whole, leases.get(whole.lease())), lines);
+        lines.write('\n');
+      }
     }
     lines.flush();
+  }
+
+  private static JsonObject json(
+      KeyValue pair, @Nullable CompletableFuture<LeaseService.State> lease) {
+    JsonObject json = KeyJson.of(pair, false);
+    if (lease != null) {
+      json.put("secondsLeft", Math.max(0, lease.join().leftSeconds()));
+    }
+    return json;
   }
 
   public RouteResponse put(RouteRequest request, Caller caller) throws InterruptedException {

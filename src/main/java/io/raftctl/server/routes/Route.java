@@ -39,6 +39,9 @@ public record Route(
     /// The route needs no user even with Auth on, or its handler checks the user.
     WITHOUT_USER,
 
+    /// The route refuses requests that no node has sent.
+    MEMBERS_ONLY,
+
     /// Pages of other sites may use the route, if [CrossOrigin] names them.
     CROSS_ORIGIN
   }
@@ -65,6 +68,11 @@ public record Route(
   public static Route blocking(String pattern, @Nullable ClientRole role, Steps steps) {
     return of(
         pattern, role, (request, caller) -> Blocking.start(() -> steps.answer(request, caller)));
+  }
+
+  /// Whether the route shows no data, like a health probe.
+  boolean isForAnybody() {
+    return traits.contains(role == null ? Trait.TEXT : Trait.WITHOUT_USER);
   }
 
   public Route takes(String... known) {

@@ -77,6 +77,9 @@ public final class Router implements Routes {
 
   private Caller admit(Route route, RouteRequest request) {
     ClientApi api = route.traits().contains(Route.Trait.STORE) ? ClientApi.HTTP : ClientApi.RAFTCTL;
+    if (route.traits().contains(Route.Trait.MEMBERS_ONLY) && !request.isFromMember()) {
+      throw RequestException.onlyMembers();
+    }
     ClientRole role = route.role();
     if (role == null) {
       return new Caller(api, Permissions.NONE);
@@ -183,6 +186,11 @@ public final class Router implements Routes {
           && request.provenance().foreign(hosts.get())
           && !crossOrigin.allows(route, request)) {
         throw RequestException.foreignPage();
+      }
+      if (request.provenance().mayBeRebound(hosts)
+          && !route.isForAnybody()
+          && !crossOrigin.allows(route, request)) {
+        throw RequestException.unknownHost();
       }
       return route.handler().answer(request, caller);
     } catch (RuntimeException refusal) {

@@ -135,7 +135,7 @@ public final class AdminService {
               case Answer.Indeterminate(String reason) ->
                   throw new RequestException(
                       ErrorCode.INDETERMINATE, reason, "'raftctl status' shows the leader");
-              default -> throw RequestException.of(answer, served.members());
+              default -> throw RequestException.of(answer, served.clientAddresses());
             });
   }
 

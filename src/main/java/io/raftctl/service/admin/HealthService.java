@@ -57,6 +57,9 @@ public final class HealthService {
   public ClusterHealth cluster() {
     SortedMap<String, String> members = new TreeMap<>();
     served.members().forEach((id, address) -> members.put(id.value(), address.toString()));
+    served
+        .clientAddresses()
+        .forEach((id, address) -> members.replace(id.value(), address.toString()));
     List<NodeId> others = others();
     List<NodeHealth> answers = ask(others);
     if (answers.size() < others.size()) {

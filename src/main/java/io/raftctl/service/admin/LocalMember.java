@@ -32,6 +32,7 @@ public final class LocalMember {
       String cluster,
       NodeId id,
       SortedMap<NodeId, Address> members,
+      SortedMap<NodeId, Address> clientAddresses,
       Supplier<MemberAttributes> attributes) {}
 
   /// The node's connections to others.
@@ -82,6 +83,11 @@ public final class LocalMember {
     return names.members;
   }
 
+  /// The addresses to which clients are sent. With `raftctl etcd`, they differ from [#members].
+  public SortedMap<NodeId, Address> clientAddresses() {
+    return names.clientAddresses;
+  }
+
   public Node node() {
     return node;
   }
@@ -122,7 +128,7 @@ public final class LocalMember {
         new FaultControl(id, members.keySet(), false, new LinkFaults(id), null, null);
     return new LocalMember(
         node,
-        new Names(cluster, id, members, () -> MemberAttributes.NONE),
+        new Names(cluster, id, members, members, () -> MemberAttributes.NONE),
         new Links(faults, new MessageCounts(), ClientCredentials.NONE, conflicts),
         null,
         store,
@@ -204,7 +210,7 @@ public final class LocalMember {
   public NodeStatus requireLeader() {
     NodeStatus now = node.status();
     if (!now.leads()) {
-      throw RequestException.notLeader(now.leader(), names.members);
+      throw RequestException.notLeader(now.leader(), names.clientAddresses);
     }
     return now;
   }

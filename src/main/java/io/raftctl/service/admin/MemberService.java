@@ -24,8 +24,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /// Lists and changes the members. Any thread may call. Only [#requireNoMove] waits, and the methods
 /// that call it for an operator.
@@ -33,25 +36,32 @@ public final class MemberService {
   private final String cluster;
   private final Node local;
   private final Map<NodeId, Address> addresses;
+  private final Map<NodeId, Address> clientAddresses;
   private final Peers peers;
   private final BiConsumer<NodeId, Address> introduced;
+  private final BooleanSupplier hasMoved;
   private final Background background;
 
   /// @param addresses the known addresses
   /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log,
   ///   and may refuse them
+  /// @param hasMoved whether this node's address differs from that in the options of the others
   public MemberService(
       String cluster,
       Node local,
       Map<NodeId, Address> addresses,
+      Map<NodeId, Address> clientAddresses,
       Peers peers,
       BiConsumer<NodeId, Address> introduced,
+      BooleanSupplier hasMoved,
       Background background) {
     this.cluster = cluster;
     this.local = local;
     this.addresses = addresses;
+    this.clientAddresses = clientAddresses;
     this.peers = peers;
     this.introduced = introduced;
+    this.hasMoved = hasMoved;
     this.background = background;
   }
 
@@ -89,7 +99,7 @@ public final class MemberService {
                 throw new RequestException(ErrorCode.INDETERMINATE, reason, hint);
               }
               if (!(outcome instanceof Answer.Done)) {
-                throw RequestException.of(outcome, addresses);
+                throw RequestException.of(outcome, clientAddresses);
               }
             });
   }
@@ -183,7 +193,11 @@ public final class MemberService {
     if (!now.leads()) {
       return completedFuture(new Answer.NotLeader(now.leader()));
     }
-    MembershipChange change = requested.from(now.members(), addresses);
+    SortedMap<NodeId, Address> known = new TreeMap<>(addresses);
+    if (requested.add().containsKey(now.id()) && hasMoved.getAsBoolean()) {
+      known.remove(now.id()); // Only this node knows its address, so the log must get it.
+    }
+    MembershipChange change = requested.from(now.members(), known);
     if (change == null) {
       // The log already has the requested members. An entry that is not committed may still go.
       return completedFuture(

@@ -48,7 +48,6 @@ public final class AssembledServices {
   public record Settings(
       int operationsMax,
       int requestBytesMax,
-      boolean hasStrictAuth,
       Logins.Lifetime loginLifetime,
       int passwordCost,
       Retention retention,
@@ -95,15 +94,9 @@ public final class AssembledServices {
     Background background = environment.background;
     Admission admission =
         new Admission(
-            node,
-            served.members(),
-            keys,
-            settings.operationsMax,
-            settings.requestBytesMax,
-            settings.hasStrictAuth);
-    this.identities =
-        new Identities(node, settings.loginLifetime, served::clusterMillis, settings.hasStrictAuth);
-    this.leader = new LeaderForwarder(node, served.members(), background);
+            node, served.clientAddresses(), keys, settings.operationsMax, settings.requestBytesMax);
+    this.identities = new Identities(node, settings.loginLifetime, served::clusterMillis);
+    this.leader = new LeaderForwarder(node, served.clientAddresses(), background);
     this.commands = new CommandService(node, admission, served.program(), environment.random);
     this.admin = new AdminService(served, admission, environment.peers, background);
     this.members =
@@ -111,8 +104,10 @@ public final class AssembledServices {
             served.cluster(),
             node,
             served.members(),
+            served.clientAddresses(),
             environment.peers,
             peering.admission()::introduced,
+            peering.known()::hasMoved,
             background);
     this.tokens = new TokenService(served, commands, admin);
     this.users =
@@ -133,13 +128,13 @@ public final class AssembledServices {
     gate.start();
     new DirectoryWatch(served.node(), background).start();
     new TokenExpiry(commands, served::clusterMillis, background).start();
-    identities.start(background);
     checkHealthLater(new FindingLog(log), new Handover(served.node(), health, log));
     if (store != null) {
       store.start(settings.retention, settings.progressInterval);
       store.startRepairs(log);
       store.startUpkeep(settings.upkeep, log::warn);
       users.start();
+      identities.start(background, store.watches()::checkAccess);
     }
   }
 

@@ -11,10 +11,16 @@ import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a node without a cluster from founding one beside the data of a peer.
+///
+/// A peer that does not answer may have such data, so an empty node waits for all of them. Restored
+/// nodes have their data, and need only a majority.
 ///
 /// A peer's cluster is no obstacle if the waiting nodes are among its founders. Then a crash has
 /// interrupted the founding, and Raft decides between the first entries ([ClusterIdentity]).
@@ -25,6 +31,10 @@ final class FoundingGuard {
   /// The latest answers of the nodes in the settings. An answer that proves a lost disk stays when
   /// its peer stops. So does that of an old release, which stops in order to be upgraded.
   private final SortedMap<NodeId, Response> responses = new TreeMap<>();
+
+  /// The peers whose last answer showed no data of another cluster. A peer stays here when it
+  /// stops: if it gets data later, so does a majority, which then refuses this node's bootstrap.
+  private final SortedSet<NodeId> answered = new TreeSet<>();
 
   private @Nullable String obstacle;
 
@@ -38,21 +48,44 @@ final class FoundingGuard {
     return obstacle;
   }
 
+  /// The node has loaded its data, and has not taken a turn yet.
+  synchronized void begin() {
+    NodeIdentity self = ownIdentity();
+    if (self != null) {
+      decide(self);
+    }
+  }
+
+  /// Null for the nodes of the paper, which have no incarnation and no data to protect.
+  private @Nullable NodeIdentity ownIdentity() {
+    NodeIdentity self = local.identity();
+    return self == null || self.incarnation() == NodeIncarnation.UNKNOWN ? null : self;
+  }
+
   /// @param response null if the peer cannot be reached
   synchronized void contacted(NodeId peer, @Nullable Response response) {
-    NodeIdentity self = local.identity();
-    // The nodes of the paper have no incarnation, and no data to protect.
-    if (self == null
-        || self.incarnation() == NodeIncarnation.UNKNOWN
-        || !settings.members().containsKey(peer)) {
+    NodeIdentity self = ownIdentity();
+    if (self == null || !settings.members().containsKey(peer)) {
       return;
     }
     Response before = responses.get(peer);
     if (response != null) {
       responses.put(peer, response);
+      NodeIdentity identity = identity(response);
+      if (identity != null
+          && identity.id().equals(peer)
+          && !hasOtherData(identity.cluster(), planned(self))) {
+        answered.add(peer);
+      } else {
+        answered.remove(peer);
+      }
     } else if (before != null && !provesLostDisk(before, self) && !isOld(before)) {
       responses.remove(peer);
     }
+    decide(self);
+  }
+
+  private void decide(NodeIdentity self) {
     String found = self.cluster().isFounded() ? null : findObstacle(self);
     if ((found == null) != (obstacle == null)) {
       local.blockFounding(found != null);
@@ -86,7 +119,21 @@ final class FoundingGuard {
         return node + " is still loading its data";
       }
     }
-    return null;
+    return settings.bootstrapsWithMajority() || self.cluster().origin() != 0 ? null : awaited();
+  }
+
+  /// Names the peers that have not answered that they are empty; null if there is none.
+  private @Nullable String awaited() {
+    String nodes =
+        settings.members().entrySet().stream()
+            .filter(it -> !it.getKey().equals(settings.id()) && !answered.contains(it.getKey()))
+            .map(it -> "node %s at %s".formatted(it.getKey(), it.getValue()))
+            .collect(Collectors.joining(" and "));
+    return nodes.isEmpty()
+        ? null
+        : ("it waits for %s, which may have the data of one; with --bootstrap-majority, a majority"
+                + " suffices")
+            .formatted(nodes);
   }
 
   /// The identity of the cluster that this node would found with the other waiting nodes.

@@ -81,7 +81,7 @@ public final class KnownMembers {
     relocated = true;
   }
 
-  boolean hasMoved() {
+  public boolean hasMoved() {
     return relocated;
   }
 

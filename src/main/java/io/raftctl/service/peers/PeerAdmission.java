@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// unless it belongs to another history. It cannot disturb the cluster, because no node votes for
 /// it while there is a leader (PreVote, CheckQuorum). A leader knows all members, so it tells other
 /// nodes that they are not members.
+///
+/// With Auth on, each sender needs a certificate or a [proof][PeerProofs].
 public final class PeerAdmission implements PeerCheck {
   private static final PeerRefusal UNDECIDED = new PeerRefusal(RefusalKind.UNDECIDED, "");
 
@@ -51,6 +53,7 @@ public final class PeerAdmission implements PeerCheck {
   private final PeerResponses responses;
   private final Conflicts conflicts;
   private final LoneNodeGuard lone;
+  private final PeerProofs proofs;
 
   PeerAdmission(
       PeerSettings settings,
@@ -59,7 +62,8 @@ public final class PeerAdmission implements PeerCheck {
       KnownMembers known,
       PeerResponses responses,
       Conflicts conflicts,
-      LoneNodeGuard lone) {
+      LoneNodeGuard lone,
+      PeerProofs proofs) {
     this.settings = settings;
     this.local = local;
     this.own = own;
@@ -67,6 +71,7 @@ public final class PeerAdmission implements PeerCheck {
     this.responses = responses;
     this.conflicts = conflicts;
     this.lone = lone;
+    this.proofs = proofs;
   }
 
   /// Refuses a request that a node of another history sends or forwards.
@@ -91,8 +96,8 @@ public final class PeerAdmission implements PeerCheck {
   @Override
   public @Nullable PeerRefusal refusal(Greeting sender, String to, @Nullable CertifiedName caller) {
     PeerRefusal refusal = wrongName(sender, to, caller);
-    if (refusal == null
-        || (refusal.kind() == RefusalKind.OTHER_CLUSTER && wrongId(sender, to, caller) == null)) {
+    boolean isProven = caller != null || proofs.accepts(sender);
+    if (isProven && wrongId(sender, to, caller) == null) {
       lone.greeted(sender);
     }
     if (refusal == null && sender.isBelowFloor()) {
@@ -100,7 +105,7 @@ public final class PeerAdmission implements PeerCheck {
     }
     if (refusal == null) {
       known.noteReached();
-      refusal = wrongNode(sender, own.get());
+      refusal = wrongNode(sender, own.get(), isProven);
     }
     if (refusal == null) {
       known.answerAt(sender.id(), sender.address());
@@ -144,7 +149,7 @@ public final class PeerAdmission implements PeerCheck {
   }
 
   /// The history comes first, because an id means nothing in another cluster.
-  private @Nullable PeerRefusal wrongNode(Greeting sender, Greeting self) {
+  private @Nullable PeerRefusal wrongNode(Greeting sender, Greeting self, boolean isProven) {
     if (self.isStarting()) {
       return UNDECIDED;
     }
@@ -159,7 +164,7 @@ public final class PeerAdmission implements PeerCheck {
         && (sender.identity() == null || !sender.identity().hasReturnedAfter(status.members()))) {
       return new PeerRefusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(sender.id()));
     }
-    PeerRefusal refusal = duplicate(sender);
+    PeerRefusal refusal = isProven ? duplicate(sender) : unproven(sender);
     if (refusal == null) {
       refusal = wrongDirectory(sender, status);
     }
@@ -167,6 +172,20 @@ public final class PeerAdmission implements PeerCheck {
       refusal = wrongOwnDirectory(sender, self.identity(), status);
     }
     return refusal == null ? noMember(sender, status) : refusal;
+  }
+
+  /// A member that has just started can prove itself only once it has answered this node.
+  private PeerRefusal unproven(Greeting sender) {
+    Address address = known.members().get(sender.id());
+    Address reported = sender.address();
+    if (address != null && reported != null && (reported.equals(address) || reported.isAnyHost())) {
+      known.probe(sender.id());
+      return UNDECIDED;
+    }
+    return other(
+        ("Auth is on, and the process at %s has no credential of the cluster; if it is to be node"
+                + " %2$s, run 'raftctl member add %2$s=HOST:PORT'")
+            .formatted(reported, sender.id()));
   }
 
   private @Nullable PeerRefusal duplicate(Greeting sender) {

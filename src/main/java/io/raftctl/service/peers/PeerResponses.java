@@ -111,7 +111,8 @@ final class PeerResponses {
     return hasSameDirectory ? greeting : answering(sender.id());
   }
 
-  private @Nullable Greeting answeringWithAnyDirectory(NodeId member) {
+  /// The greeting of the process that answers under this id; null if there is none of this cluster.
+  synchronized @Nullable Greeting answeringWithAnyDirectory(NodeId member) {
     Response response = latest.get(member);
     Greeting greeting = response == null ? null : response.greeting();
     NodeIdentity own = local.identity();

@@ -21,12 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// @param join the addresses of `--join`
 /// @param isOfEtcdCommand whether `raftctl etcd` has started the node. As in etcd, the data then
 ///   take precedence over the options, and an address from `etcdctl member update` stays in the log
+/// @param bootstrapsWithMajority whether a majority of `members` may bootstrap a cluster while the
+///   others do not answer
 public record PeerSettings(
     String cluster,
     NodeId id,
     SortedMap<NodeId, Address> members,
     List<Address> join,
-    boolean isOfEtcdCommand) {
+    boolean isOfEtcdCommand,
+    boolean bootstrapsWithMajority) {
 
   /// Whether an empty directory would become a cluster of this node alone.
   boolean namesNoPeer() {
@@ -37,7 +40,8 @@ public record PeerSettings(
   /// null if the operator has to name that cluster.
   public @Nullable PeerSettings returningTo(Expulsion.FormerCluster former) {
     return isOfEtcdCommand || former.name().equals(cluster)
-        ? new PeerSettings(former.name(), id, members, former.members(), isOfEtcdCommand)
+        ? new PeerSettings(
+            former.name(), id, members, former.members(), isOfEtcdCommand, bootstrapsWithMajority)
         : null;
   }
 

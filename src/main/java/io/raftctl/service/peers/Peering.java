@@ -16,6 +16,7 @@ import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerConnections.Response;
+import io.raftctl.transport.PeerProof;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class Peering implements PeerConnections.Observer {
   private final PeerResponses responses;
   private final Conflicts conflicts;
   private final PeerAdmission admission;
+  private final PeerProofs proofs;
   private final FoundingGuard founding;
   private final LoneNodeGuard lone;
   private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
@@ -66,8 +68,10 @@ public final class Peering implements PeerConnections.Observer {
     this.responses = new PeerResponses(settings.cluster(), local);
     this.conflicts = new Conflicts(background, log);
     this.lone = new LoneNodeGuard(settings, local, background);
+    this.proofs = new PeerProofs(settings.id(), local, known, responses);
     this.admission =
-        new PeerAdmission(settings, local, this::greeting, known, responses, conflicts, lone);
+        new PeerAdmission(
+            settings, local, this::greeting, known, responses, conflicts, lone, proofs);
     this.founding = new FoundingGuard(settings, local);
   }
 
@@ -90,9 +94,20 @@ public final class Peering implements PeerConnections.Observer {
         local.identity());
   }
 
+  /// The proof that belongs to the greeting in calls to this peer.
+  public PeerProof proofFor(NodeId peer) {
+    return proofs.ofCall(peer);
+  }
+
+  /// The greeting for a sender that has not been checked yet.
+  public Greeting answerTo(NodeId sender) {
+    return greeting().withProof(proofs.ofAnswer(sender));
+  }
+
   /// The node has loaded its data, and may greet its peers.
   public void begin(long ofDirectory) {
     lone.begin();
+    founding.begin();
     incarnation = ofDirectory;
     known.connected().forEach(known::probe);
   }

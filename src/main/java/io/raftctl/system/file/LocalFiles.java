@@ -1,6 +1,7 @@
 package io.raftctl.system.file;
 
 import static io.raftctl.system.OperatingSystem.WINDOWS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -21,6 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The operations on files that differ between systems: permissions, renames and syncs.
 public final class LocalFiles {
@@ -47,6 +49,9 @@ public final class LocalFiles {
           ".keep",
           ".gitignore");
 
+  private static final String GIT_IGNORE = ".gitignore";
+  private static final String IGNORE_ALL = "# raftctl keeps private keys or data here.\n*\n";
+
   // Constants of Linux.
   private static final int O_WRONLY = 1;
   private static final int O_CLOEXEC = 0x80000;
@@ -71,6 +76,43 @@ public final class LocalFiles {
       WindowsFiles.makePrivate(Files.createDirectory(directory));
     } else {
       Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(OWNER));
+    }
+  }
+
+  /// Makes Git ignore a directory that is about to get keys or data. A directory with other files
+  /// belongs to the user, and stays as it is.
+  public static void keepOutOfGit(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      if (files.findAny().isPresent()) {
+        return;
+      }
+    }
+    Path ignore = directory.resolve(GIT_IGNORE);
+    Files.writeString(ignore, IGNORE_ALL);
+    makePrivate(ignore);
+  }
+
+  /// Undoes [#keepOutOfGit] if the directory has nothing else.
+  ///
+  /// @return whether it is empty now
+  public static boolean clearIfUnused(Path directory) throws IOException {
+    Path ignore = directory.resolve(GIT_IGNORE);
+    try (Stream<Path> files = Files.list(directory)) {
+      if (!files.allMatch(ignore::equals)) {
+        return false;
+      }
+    }
+    if (Files.exists(ignore)
+        && new String(Files.readAllBytes(ignore), US_ASCII).equals(IGNORE_ALL)) {
+      Files.delete(ignore);
+    }
+    return Files.notExists(ignore);
+  }
+
+  /// Deletes a directory if it has nothing but the file of [#keepOutOfGit].
+  public static void deleteIfUnused(Path directory) throws IOException {
+    if (clearIfUnused(directory)) {
+      Files.deleteIfExists(directory);
     }
   }
 

@@ -3,11 +3,13 @@ package io.raftctl.transport.grpc;
 import io.raftctl.api.Address;
 import io.raftctl.proto.v1.DirectoryIdentity;
 import io.raftctl.proto.v1.HistoryIdentity;
+import io.raftctl.proto.v1.MemberProof;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.transport.Greeting;
+import io.raftctl.transport.PeerProof;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -24,7 +26,12 @@ public final class GreetingCodec {
         .setAddress(Objects.toString(greeting.address(), ""))
         .setIncarnation(greeting.incarnation())
         .setFormats(greeting.formats())
-        .setProcess(greeting.process());
+        .setProcess(greeting.process())
+        .setProof(
+            MemberProof.newBuilder()
+                .setSignature(greeting.proof().signature())
+                .setSecret(greeting.proof().secret())
+                .setSecretHash(greeting.proof().secretHash()));
     NodeIdentity identity = greeting.identity();
     if (identity != null) {
       batch.setIdentity(
@@ -68,6 +75,7 @@ public final class GreetingCodec {
                 wire.getRolledBack())
             : null;
     Address address = batch.getAddress().isEmpty() ? null : Address.parse(batch.getAddress());
+    MemberProof proof = batch.getProof();
     return new Greeting(
         batch.getCluster(),
         id,
@@ -75,7 +83,8 @@ public final class GreetingCodec {
         batch.getIncarnation(),
         batch.getFormats(),
         batch.getProcess(),
-        identity);
+        identity,
+        new PeerProof(proof.getSignature(), proof.getSecret(), proof.getSecretHash()));
   }
 
   /// @throws IllegalArgumentException if a field is invalid

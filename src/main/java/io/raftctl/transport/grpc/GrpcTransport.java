@@ -11,6 +11,7 @@ import io.raftctl.transport.Greeting;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.PeerConnections;
+import io.raftctl.transport.PeerProof;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.Transport;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +76,12 @@ public final class GrpcTransport implements Transport, PeerConnections, AutoClos
   /// The identity that this node sends on each stream.
   ///
   /// @param greeting gives the current greeting
+  /// @param proof gives the current proof for a peer
   /// @param identity null if this node sends plain text
-  public record Sender(Supplier<Greeting> greeting, @Nullable TlsIdentity identity) {}
+  public record Sender(
+      Supplier<Greeting> greeting,
+      Function<NodeId, PeerProof> proof,
+      @Nullable TlsIdentity identity) {}
 
   private record Lanes(Address address, PeerLane urgent, PeerLane bulk) {
     List<PeerLane> both() {

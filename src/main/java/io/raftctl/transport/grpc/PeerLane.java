@@ -397,7 +397,8 @@ final class PeerLane {
         stuckNanos = 0;
         PeerBatch.Builder batch = nextBatch();
         // It is read after the messages, so that it is at least as new as they are.
-        Greeting greeting = transport.sender.greeting().get();
+        Greeting greeting =
+            transport.sender.greeting().get().withProof(transport.sender.proof().apply(peer));
         boolean introduced = greeting.equals(sentGreeting);
         boolean silent = introduced && !isToAsk(IDLE_ASK_INTERVAL_NANOS);
         if (batch == null && (silent || !transport.mayIntroduceItself(peer))) {

@@ -19,7 +19,7 @@ import io.raftctl.transport.RefusalKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Receives messages from peers. It checks the sender and the receiver of a batch before it reads
@@ -30,7 +30,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
   private static final int REASON_CHARS_MAX = 300;
 
-  private final Supplier<Greeting> own;
+  private final Function<NodeId, Greeting> own;
   private final PeerCheck admission;
   private final LinkFaults faults;
   private final MessageCounts traffic;
@@ -38,13 +38,13 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
   private final Consumer<Input.Received> node;
   private final RateLimitedLog limitedLog;
 
-  /// @param own the greeting of this node
+  /// @param own the greeting with which this node answers a sender
   /// @param admission decides which nodes may send messages
   /// @param delay holds back the messages on their way to `node`
   /// @param node takes the messages and never waits
   /// @param log takes a line about an invalid batch, at a limited rate
   public PeerService(
-      Supplier<Greeting> own,
+      Function<NodeId, Greeting> own,
       PeerCheck admission,
       LinkFaults faults,
       MessageCounts traffic,
@@ -119,7 +119,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         refuseInvalid(status, batch, "it sent an invalid id, address or identity");
         return;
       }
-      Greeting self = own.get();
+      Greeting self = own.apply(from.id());
       greet(self);
       PeerRefusal refusal = admission.refusal(from, batch.getTo(), caller);
       if (refusal == null) {

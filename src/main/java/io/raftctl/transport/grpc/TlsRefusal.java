@@ -30,7 +30,7 @@ final class TlsRefusal {
   static String describe(Throwable failure, @Nullable TlsIdentity own) {
     SSLException tls = TlsFailure.in(failure);
     return tls == null
-        ? "speaks TLS only; give this node --tls-ca, --tls-cert and --tls-key"
+        ? "speaks TLS only; give this node --secret-file, or --tls-ca, --tls-cert and --tls-key"
         : TlsFailure.describe(tls, own);
   }
 }

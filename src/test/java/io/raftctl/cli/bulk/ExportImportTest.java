@@ -3,8 +3,10 @@ package io.raftctl.cli.bulk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.Json;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.store.OneNodeStore;
 import io.raftctl.testing.FreePorts;
@@ -13,7 +15,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -148,7 +154,6 @@ class ExportImportTest {
   @Test
   void doubtfulResultsGetAWarning() {
     assertThat(run("export --prefix " + prefix).err()).contains("no key starts with");
-    assertThat(load("A='$B'\nC=$D").err()).contains("line 2: the $ is stored as text");
     assertThat(load("{\"header\":{},\"kvs\":[],\"more\":true}").err()).contains("--limit");
   }
 
@@ -159,11 +164,66 @@ class ExportImportTest {
   }
 
   @Test
-  void keyWithALeaseDoesNotBecomePermanent() {
-    run("put leased v --ttl 1h");
-
-    assertThat(load(run("export leased").out()).err()).contains("skipped 1 key with a lease");
+  void variableInADotenvFileIsRefused() {
+    assertThat(load("A='$B'\nC=$D").err()).contains("line 2: variables are not expanded");
     assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void emptyTreeHasNoVariablesAndFails() {
+    assertThat(run("export " + prefix + " --env").code()).isEqualTo(ExitCode.NEGATIVE);
+  }
+
+  private List<JsonObject> exported(String start) {
+    return run("export " + start).out().lines().map(Json::object).toList();
+  }
+
+  @Test
+  void copiesExpireWithTheRemainingTimeAndLocksStayOut() {
+    String lease = run("lease grant 1h").out().strip();
+    for (String key : List.of("a", "b", "lock/" + lease.replaceFirst("^0+", ""))) {
+      run("put leased/" + key + " v --lease " + lease);
+    }
+
+    assertThat(load(run("export leased/").out())).isEqualTo(done("imported 2 keys\n"));
+
+    List<JsonObject> copies = exported(prefix);
+    assertThat(copies)
+        .hasSize(2)
+        .allSatisfy(it -> assertThat(it.getLong("secondsLeft")).isBetween(1L, 3600L));
+    assertThat(copies.getFirst().get("lease"))
+        .isEqualTo(copies.getLast().get("lease"))
+        .isNotEqualTo(lease);
+  }
+
+  @Test
+  void manyKeysGetLeasesOfTheirOwn() {
+    String line = "{\"key\":\"%d\",\"value\":\"v\",\"lease\":\"%<x\",\"secondsLeft\":900}\n";
+    load(IntStream.rangeClosed(1, 600).mapToObj(line::formatted).collect(Collectors.joining()));
+
+    assertThat(exported(prefix))
+        .hasSize(600)
+        .extracting(it -> it.get("lease"))
+        .doesNotContainNull()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void leaseWithoutItsTimeNeedsAChoice() {
+    String input =
+        "{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"MQ==\"},"
+            + "{\"key\":\"Yg==\",\"value\":\"MQ==\",\"lease\":7}]}";
+    Function<String, Run> choosing =
+        choice -> store.shell.reading(input).run("import", "--prefix", prefix, "--leased", choice);
+
+    assertThat(load(input).err()).contains("the key 'b' has a lease", "--leased");
+    assertThat(stored()).isEmpty();
+    assertThat(choosing.apply("skip"))
+        .isEqualTo(done("imported 1 key, and skipped 1 with a lease\n"));
+    assertThat(choosing.apply("10m").code()).isEqualTo(ExitCode.DONE);
+    assertThat(exported(prefix + "b").getFirst().getLong("secondsLeft")).isBetween(1L, 600L);
+    assertThat(choosing.apply("forever").code()).isEqualTo(ExitCode.DONE);
+    assertThat(exported(prefix + "b").getFirst()).doesNotContainKey("lease");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.raftctl.cli.cert;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.grack.nanojson.JsonObject;
@@ -13,9 +15,11 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.NeedsRoot;
 import io.raftctl.testing.SmallDisk;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
@@ -87,8 +91,8 @@ class CertCommandTest {
     String missing = SmallDisk.missing(folder);
     assumeTrue(missing.isEmpty(), missing);
     try (SmallDisk disk = SmallDisk.on(folder, 1)) {
-      int roomForOneFile = 4096;
-      Files.write(folder.resolve("ballast"), new byte[(int) disk.free() - roomForOneFile]);
+      int roomForTwoFiles = 2 * 4096; // The first one is .gitignore.
+      Files.write(folder.resolve("ballast"), new byte[(int) disk.free() - roomForTwoFiles]);
 
       assertThat(run("cert init").err())
           .hasLineCount(1)
@@ -199,7 +203,39 @@ class CertCommandTest {
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err())
         .hasLineCount(1)
-        .contains("there is no file", "certs/ca.crt; make it with");
+        .contains("there is no file", "certs/ca.crt; give the folder of cluster.secret");
     assertThat(run("cert ls").err()).contains("make it with 'raftctl cert init'");
+  }
+
+  @Test
+  void secretFileIsTheOnlyFileOfItsAuthority() throws Exception {
+    assertThat(run("cert secret").code()).isEqualTo(ExitCode.DONE);
+
+    assertThat(folder.resolve("certs").toFile().list())
+        .containsOnly(".gitignore", "cluster.secret");
+    assertThat(run("cert ls").out()).containsPattern("cluster.secret +authority");
+    assertThat(run("cert ca").out()).startsWith("-----BEGIN CERTIFICATE").doesNotContain("KEY");
+    assertThat(run("cert secret").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("cert init").code()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void certificatesComeFromTheSecretFileAfterItsReplacement() throws Exception {
+    for (String command : List.of("cert init", "cert secret", "cert secret --dir new")) {
+      assertThat(run(command).code()).isEqualTo(ExitCode.DONE);
+    }
+    Path secret = folder.resolve("certs/cluster.secret");
+    Files.copy(folder.resolve("new/cluster.secret"), secret, StandardCopyOption.REPLACE_EXISTING);
+
+    assertThat(run("cert issue --client ann").code()).isEqualTo(ExitCode.DONE);
+
+    CertificateFactory reader = CertificateFactory.getInstance("X.509");
+    var issued =
+        reader.generateCertificate(
+            new ByteArrayInputStream(Files.readAllBytes(folder.resolve("certs/ann.crt"))));
+    var authority =
+        reader.generateCertificate(
+            new ByteArrayInputStream(run("cert ca --dir new").out().getBytes(UTF_8)));
+    assertThatNoException().isThrownBy(() -> issued.verify(authority.getPublicKey()));
   }
 }

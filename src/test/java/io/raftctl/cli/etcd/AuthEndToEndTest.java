@@ -97,7 +97,14 @@ class AuthEndToEndTest {
       assertThat(members.tryCtl(node, ANN + "get other").err()).contains("permission denied");
       assertThat(members.tryCtl(node, "put app/a 3").err()).contains("user name is empty");
     }
-    assertThat(members.ctl(ROOT + "endpoint status --cluster")).hasLineCount(size);
+    assertThat(
+            members.ctl(
+                ids()
+                    .mapToObj(id -> members.url(members.client(id)))
+                    .collect(Collectors.joining(",")),
+                ROOT + "endpoint status"))
+        .hasLineCount(size);
+    assertThat(members.ctl(ANN + "member list")).hasLineCount(size);
     assertThat(members.ctl(ROOT + "user list")).isEqualTo("ann\nhost\nroot\n");
     assertThat(members.ctl(ANN + "role get app")).contains("[app/, app0)");
   }

@@ -69,7 +69,7 @@ class DataDirectoriesTest {
   private static String value(NodeSettings settings) throws Exception {
     try (NodeServer server = TestNodes.start(settings, _ -> {})) {
       server.ready().join();
-      return Requests.get(server.address(), "/kv/k").body();
+      return Requests.get(TestNodes.clientAddress(server), "/kv/k").body();
     }
   }
 

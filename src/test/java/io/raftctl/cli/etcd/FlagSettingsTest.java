@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ExitCode;
+import io.raftctl.cli.Shell;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
@@ -117,7 +119,9 @@ class FlagSettingsTest {
     try (NodeServer server = TestNodes.start(founder, _ -> {})) {
       server.ready().join();
       String learner = "{\"peerURLs\":[\"http://%s\"],\"isLearner\":true}".formatted(own);
-      assertThat(Requests.post(server.address(), "/v3/cluster/member/add", learner).body())
+      assertThat(
+              Requests.post(TestNodes.clientAddress(server), "/v3/cluster/member/add", learner)
+                  .body())
           .contains(own.toString());
 
       NodeSettings joining =
@@ -133,6 +137,34 @@ class FlagSettingsTest {
 
       assertThat(joining.network().peers()).containsExactly(Map.entry(new NodeId("1"), own));
       assertThat(joining.network().listen()).isEqualTo(own);
+    }
+  }
+
+  @Test
+  void peerPortServesNoClient() throws Exception {
+    String peer = "http://" + FreePorts.address();
+    NodeSettings settings =
+        settings(
+            "listen-peer-urls", peer,
+            "initial-advertise-peer-urls", peer,
+            "election-timeout", "200",
+            "heartbeat-interval", "20",
+            "listen-client-urls", "http://127.0.0.1:0",
+            "advertise-client-urls", "http://127.0.0.1:0");
+    try (NodeServer server = TestNodes.start(settings, _ -> {})) {
+      server.ready().join();
+      for (String path : List.of("/kv/k", "/v1/log", "/v1/keys", "/v1/snapshot", "/v1/events")) {
+        assertThat(Requests.get(server.address(), path).statusCode()).as(path).isEqualTo(403);
+      }
+      assertThat(Requests.post(server.address(), "/v3/kv/put", "{\"key\":\"YQ==\"}").statusCode())
+          .isEqualTo(403);
+      assertThat(Requests.get(server.address(), "/version").statusCode()).isEqualTo(200);
+
+      Shell shell = new Shell(Map.of()).reading("put k v\n");
+      assertThat(shell.run("submit", "-", "-e", server.address().toString()).code())
+          .isEqualTo(ExitCode.DENIED);
+      assertThat(shell.run("put", "k", "v", "-e", TestNodes.clientAddress(server).toString()).out())
+          .isEqualTo("OK\n");
     }
   }
 

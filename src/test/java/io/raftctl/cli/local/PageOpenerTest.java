@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.api.ClusterException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PageOpenerTest {
-  private static final String ADDRESS = "http://127.0.0.1:9001";
+  private static final URI ADDRESS = URI.create("http://127.0.0.1:9001");
 
   @TempDir Path folder;
 
@@ -31,6 +32,21 @@ class PageOpenerTest {
 
     new PageOpener(Map.of("BROWSER", program + " %s now")).open(ADDRESS);
     assertThat(seen).hasContent(ADDRESS + " now\n");
+  }
+
+  @Test
+  void secretAddressIsInAPrivateFileAndNotOnTheCommandLine() throws Exception {
+    Path seen = folder.resolve("seen");
+    Path program = Files.writeString(folder.resolve("browser"), "printf %s \"$1\" >" + seen);
+
+    new PageOpener(Map.of("BROWSER", "sh " + program, "HOME", folder.toString()))
+        .open(ADDRESS.resolve("/secret/"));
+
+    assertThat(seen).content().doesNotContain("secret/");
+    Path page = Path.of(URI.create(Files.readString(seen)));
+    assertThat(page).content().contains("url=" + ADDRESS + "/secret/");
+    assertThat(Files.getPosixFilePermissions(page))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
 
   @Test

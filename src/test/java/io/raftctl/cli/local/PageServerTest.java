@@ -24,10 +24,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,21 @@ class PageServerTest {
 
     assertThat(post("/v1/process", "{'node':'1','action':'start'}").body()).contains("\"running\"");
     assertThat(state()).isEqualTo(State.RUNNING);
+  }
+
+  @Test
+  void clusterWithUsersServesOnlyAnAddressWithTheSecret() throws Exception {
+    URI open = server.address();
+    Path data = Files.createDirectories(folder.resolve("paged/node-1"));
+    Files.writeString(data.resolve("node-token"), "login.secret");
+
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      for (String path : List.of("/", "/v1/events", "/v1/keys", "/" + UUID.randomUUID() + "/")) {
+        HttpRequest request = HttpRequest.newBuilder(open.resolve(path)).build();
+        assertThat(client.send(request, BodyHandlers.ofString()).body()).contains("only its owner");
+      }
+    }
+    assertThat(post("v1/process", "{'node':'1','action':'kill'}").body()).contains("\"down\"");
   }
 
   /// A reader may press a key of the page twice.

@@ -10,6 +10,7 @@ import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,11 +104,59 @@ class IdentityEndToEndTest {
   }
 
   @Test
+  void newClusterWaitsForAllPeersUnlessAMajoritySuffices() throws Exception {
+    start(1, "d1");
+    start(2, "d2");
+    String awaited = "waits for node 3 at " + addresses.get(2);
+    awaitStatus(1, awaited);
+    Await.until("the log names it too", () -> shell.log("1").contains(awaited));
+    ProcessRun put = shell.run("submit", "put who first", "--timeout=2s");
+    put.assertExit(3);
+    assertThat(put.err()).contains(awaited, "--bootstrap-majority");
+
+    shell.killAll();
+    start(1, "d1", "--bootstrap-majority");
+    start(2, "d2", "--bootstrap-majority");
+    shell.assertOk("OK\n", "put", "who", "first", "--timeout=1m");
+  }
+
+  @Test
+  void withAuthOnlyTheMembersAddressGetsTheDataOfALostDisk() throws Exception {
+    found();
+    Address one = Address.parse(addresses.getFirst());
+    for (String call :
+        List.of(
+            "user/add {'name':'root','password':'pw'}",
+            "user/grant {'user':'root','role':'root'}",
+            "enable {}")) {
+      String[] parts = call.replace('\'', '"').split(" ");
+      assertThat(Requests.post(one, "/v3/auth/" + parts[0], parts[1]).statusCode()).isEqualTo(200);
+    }
+    Await.until(
+        "all nodes know of Auth",
+        () ->
+            Files.size(folder.resolve("d1/node-token")) > 0
+                && Files.size(folder.resolve("d2/node-token")) > 0);
+    kill(3);
+
+    List<String> moved = List.of(addresses.get(0), addresses.get(1), FreePorts.address());
+    Process stranger = shell.startMember(3, moved, "stranger", "--rejoin");
+    for (String member : List.of("1", "2")) {
+      Await.until("it is refused", () -> shell.log(member).contains("has no credential"));
+    }
+    stranger.destroyForcibly().waitFor();
+    assertThat(folder.resolve("stranger/node-token")).doesNotExist();
+
+    start(3, "new3", "--rejoin");
+    Await.until("node 3 votes again", () -> shell.log("3").contains("is a voter again"));
+  }
+
+  @Test
   void majorityServesEtcdClientsBesideANodeOfAnotherCluster() throws Exception {
     found();
     shell.killAll();
-    start(2, "other2");
-    start(3, "other3");
+    start(2, "other2", "--bootstrap-majority");
+    start(3, "other3", "--bootstrap-majority");
     Address two = Address.parse(addresses.get(1));
     Await.until(
         "two of three take a put",

@@ -20,12 +20,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class NodeCommandTest {
@@ -70,19 +73,37 @@ class NodeCommandTest {
         .isEqualTo("do that");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--listen 0.0.0.0:0", "--http 0.0.0.0:0", "--peers 1=10.0.0.1:8080"})
+  void portBeyondLoopbackIsRefusedWithoutTls(String option) {
+    Run run = run("node " + option);
+
+    assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err()).hasLineCount(1).contains("without TLS", "--secret-file", "--insecure");
+    assertThat(folder.resolve("raftctl-data")).doesNotExist();
+  }
+
   @Test
-  void openPortsCauseAWarning() throws Exception {
-    assertThat(NodeCommand.warning(null, List.of(HERE, HERE))).isEmpty();
-    assertThat(NodeCommand.warning(null, List.of(EVERYWHERE, OPERATORS)))
-        .startsWith("everybody who reaches 0.0.0.0:8080 or 10.0.0.1:9090 can read and change")
-        .contains("use TLS");
-    assertThat(NodeCommand.warning(null, List.of(HERE, OPERATORS)))
-        .startsWith("everybody who reaches 10.0.0.1:9090 can");
-    assertThat(NodeCommand.warning(tls(Mode.REQUIRE), List.of(EVERYWHERE))).isEmpty();
-    for (Mode mode : List.of(Mode.ACCEPT, Mode.PREFER)) {
-      assertThat(NodeCommand.warning(tls(mode), List.of(EVERYWHERE)))
-          .contains("use --tls-mode require");
-    }
+  void onlyANodeOnItsWayToTlsGetsAWarning() throws Exception {
+    List<String> log = new ArrayList<>();
+    NodeCommand.requireProtection(null, List.of(HERE, Address.parse("localhost:1")), log::add);
+    NodeCommand.requireProtection(tls(Mode.REQUIRE), List.of(EVERYWHERE), log::add);
+    assertThat(log).isEmpty();
+
+    NodeCommand.requireProtection(tls(Mode.ACCEPT), List.of(HERE, OPERATORS), log::add);
+    NodeCommand.requireProtection(tls(Mode.PREFER), List.of(OPERATORS), log::add);
+    assertThat(log)
+        .hasSize(2)
+        .allMatch(line -> line.startsWith("everybody who reaches 10.0.0.1:9090 can"));
+  }
+
+  @Test
+  void ownCertificateNamesTheAdvertisedAddressOfANodeOnAllInterfaces() {
+    NodeHosts hosts = new NodeHosts(List.of(EVERYWHERE, OPERATORS), List.of("service"));
+    assertThat(hosts.get()).contains("10.0.0.1", "service", "localhost").doesNotContain("0.0.0.0");
+
+    hosts.follow(() -> Address.parse("db4:8080"));
+    assertThat(hosts.get()).contains("service", "db4");
   }
 
   @Test
@@ -105,7 +126,7 @@ class NodeCommandTest {
   void modeOfTlsWithoutCertificatesIsRefused() {
     Run run = run("node --tls-mode require");
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).startsWith("raftctl: --tls-mode needs certificates; add --tls-ca");
+    assertThat(run.err()).startsWith("raftctl: --tls-mode needs certificates; add --secret-file");
   }
 
   @Test
@@ -133,10 +154,16 @@ class NodeCommandTest {
                 "1.crt",
                 "RAFTCTL_TLS_KEY",
                 "1.key"));
-    assertThat(new NodeOptions().tls(env, certificates, _ -> {}).lowest())
+    assertThat(
+            new NodeOptions()
+                .tls(env, certificates, new NodeHosts(List.of(), List.of()), _ -> {})
+                .lowest())
         .isEqualTo(TlsVersion.TLS_1_2);
     env.put("RAFTCTL_TLS_MIN_VERSION", "TLS1.3");
-    assertThat(new NodeOptions().tls(env, certificates, _ -> {}).lowest())
+    assertThat(
+            new NodeOptions()
+                .tls(env, certificates, new NodeHosts(List.of(), List.of()), _ -> {})
+                .lowest())
         .isEqualTo(TlsVersion.TLS_1_3);
   }
 }

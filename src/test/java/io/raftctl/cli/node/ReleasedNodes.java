@@ -71,7 +71,10 @@ final class ReleasedNodes implements AutoCloseable {
       new CommandLine(options.syntax.spec()).parseArgs(arguments.toArray(String[]::new));
       Path directory = Path.of("");
       NodeSettings settings =
-          options.settings(SETTINGS, directory, options.tls(SETTINGS, directory, _ -> {}));
+          options.settings(
+              SETTINGS,
+              directory,
+              options.tls(SETTINGS, directory, options.hosts(SETTINGS, directory), _ -> {}));
       servers.add(TestNodes.start(settings, _ -> {}));
     }
     Await.until(

@@ -168,8 +168,8 @@ class IncidentEndToEndTest {
   }
 
   @Test
-  void strictAuthNeedsAUserForMembersAndRenewalsAndRootForCompaction() throws Exception {
-    start(1, "--strict-auth");
+  void authNeedsAUserForMembersAndRenewalsAndRootForCompaction() throws Exception {
+    start(1);
     String answers =
         script(
             """

@@ -213,21 +213,36 @@ class KeyCommandsTest {
 
   /// The reply in the log is text.
   @Test
-  void replyWithoutTheExactBytesIsNotSilent() throws IOException {
-    Files.write(folder.resolve("other"), new byte[] {(byte) 0xff, 'x'});
+  void repliesOfSubmitAndCasHaveTheExactBytes() throws IOException {
+    byte[] value = {(byte) 0xff, 'x'};
+    Files.write(folder.resolve("other"), value);
     run("put s/b --file other");
+    putBytes("s/k", 0xfe, 1, 2);
 
     for (String line : List.of("submit get s/b", "cas s/b x y")) {
-      Run run = run(line + " -o json");
-      assertThat(run.json()).as(line).containsEntry("reply", "\ufffdx").containsKey("hint");
-      assertThat(run.error().getString("message")).as(line).contains("'raftctl get K'");
-      assertThat(run(line).err()).as(line).contains("'raftctl get K'").hasLineCount(1);
+      assertThat(run(line + " -o json").json()).as(line).containsEntry("replyBase64", "/3g=");
+      assertThat(store.shell.printed(line.split(" "))).as(line).isEqualTo(value);
     }
-    Run many = store.shell.reading("get s/b\nget s/b\n").run("submit", "-");
-    assertThat(many.out()).isEqualTo("\ufffdx\n\ufffdx\n");
-    assertThat(many.err()).contains("'raftctl get K'").hasLineCount(1);
+    assertThat(store.shell.reading("get s/b\nget s/b\n").printed("submit", "-"))
+        .isEqualTo("\u00ffx\n\u00ffx\n".getBytes(ISO_8859_1));
+    assertThat(run("submit keys s/")).isEqualTo(done("s/b\n\"s/k\\xfe0001\"\n"));
     run("put s/t x");
-    assertThat(run("submit get s/t -o json").json()).doesNotContainKey("hint");
+    assertThat(run("submit get s/t -o json").json()).doesNotContainKey("replyBase64");
+  }
+
+  @Test
+  void optionsInATextCommandAreRefusedBeforeItIsSent() {
+    run("put owner ann");
+
+    Run one = store.shell.run("submit", "put owner bob --if-absent");
+    Run many =
+        store.shell.reading("get owner\nput owner bob --if-absent\ndel owner\n").run("submit", "-");
+
+    assertThat(List.of(one.code(), many.code())).containsOnly(ExitCode.USAGE);
+    assertThat(one.err()).contains("not sent", "'raftctl put'");
+    assertThat(many.out()).isEqualTo("ann\n");
+    assertThat(many.err()).contains("line 2: not sent");
+    assertThat(run("get owner")).isEqualTo(done("ann\n"));
   }
 
   @Test

@@ -98,14 +98,23 @@ class ScriptCommandsTest {
     Run run =
         store
             .shell
-            .reading("put w a\nput w b --ttl 5s\nput w c --if-absent\nput w 'd e'\n")
+            .reading("put w a\nput w b # note\nput w c # note\nput w 'd e'\n")
             .run("submit", "-");
 
     assertThat(run.out()).isEqualTo("OK\n".repeat(4));
     assertThat(run.err().lines())
         .satisfiesExactly(
-            line -> assertThat(line).contains("line 2: the options"),
+            line -> assertThat(line).contains("line 2: the text from # on"),
             line -> assertThat(line).contains("line 4: the single quotes"));
+  }
+
+  @Test
+  void streamStopsBeforeALineWithOptions() {
+    Run run = store.shell.reading("put v a\nput v b --if-absent\nput v c\n").run("submit", "-");
+
+    assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err()).contains("line 2", "the options would become part of the value");
+    assertThat(run("get v")).isEqualTo(done("a\n"));
   }
 
   @Test

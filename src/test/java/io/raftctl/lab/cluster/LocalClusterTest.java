@@ -13,6 +13,7 @@ import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.process.NodeProgram;
+import io.raftctl.system.file.LocalFiles;
 import io.raftctl.system.process.ProcessIdentity;
 import io.raftctl.system.process.Signal;
 import io.raftctl.testing.Await;
@@ -209,7 +210,8 @@ class LocalClusterTest {
     assertThat(registry.list()).isEmpty();
     registry.deleteAbandoned(folder);
     assertThat(log).hasContent("reason\n1\n2\n3");
-    assertThat(place.path()).isDirectoryNotContaining(file -> !file.equals(log));
+    assertThat(place.path())
+        .isDirectoryNotContaining(file -> !file.equals(log) && !file.endsWith(".gitignore"));
   }
 
   @Test
@@ -230,7 +232,8 @@ class LocalClusterTest {
     }
     assertThat(log).content().endsWith("reason\n");
     Files.delete(log);
-    Files.delete(log.getParent());
+    LocalFiles.deleteIfUnused(log.getParent());
+    assertThat(log.getParent()).doesNotExist();
   }
 
   @Test

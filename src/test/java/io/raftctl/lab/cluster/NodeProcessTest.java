@@ -88,11 +88,11 @@ class NodeProcessTest {
             entry("HOME", "/h"),
             entry("RAFTCTL_LOG_FORMAT", "x"),
             entry("RAFTCTL_LOG_LEVEL", "x"),
+            entry("RAFTCTL_STRICT_AUTH", "x"),
             entry("RAFTCTL_ELECTION_TIMEOUT", "x"),
             entry("RAFTCTL_EXEC_TIMEOUT", "x"),
             entry("RAFTCTL_HEARTBEAT", "x"),
             entry("RAFTCTL_HISTORY", "x"),
-            entry("RAFTCTL_STRICT_AUTH", "x"),
             entry("RAFTCTL_SNAPSHOT_BYTES", "x"));
 
     environment.remove("RAFTCTL_EXEC_TIMEOUT");

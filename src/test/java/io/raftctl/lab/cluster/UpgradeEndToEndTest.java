@@ -146,7 +146,26 @@ class UpgradeEndToEndTest {
     awaitConvergence();
     counted.requireAcknowledged(cluster.nodes(), client);
     assertThat(client.read("get old").reply()).isEqualTo(LARGE_VALUE);
-    requireNewestFormats();
+    requireFormatsOfTheFloor();
+  }
+
+  /// Nodes of the last release cannot prove that they are members.
+  @Test
+  void clusterWithAuthIsUpgradedNodeByNode() throws Exception {
+    start(ClusterPreparation.NONE);
+    putAtEachNode();
+    NodeProcess first = cluster.nodes().getFirst();
+    var _ = post(first, "/v3/auth/user/add", Map.of("name", "root", "password", "pw"));
+    var _ = post(first, "/v3/auth/user/grant", Map.of("user", "root", "role", "root"));
+    var _ = post(first, "/v3/auth/enable", Map.of());
+
+    for (NodeProcess node : cluster.nodes()) {
+      restart(node, true);
+      assertThat(client.submit("incr restarts")).isInstanceOf(Outcome.Done.class);
+      awaitConvergence();
+    }
+
+    assertThat(client.read("get restarts").reply()).isEqualTo("3");
   }
 
   /// The last release keeps the formats of an old log while a member is down. So it is the first
@@ -170,8 +189,8 @@ class UpgradeEndToEndTest {
     restart(last, true);
     lead(last);
 
-    requireNewestFormats();
-    assertThat(status(last)).doesNotContain(HELD_BACK);
+    requireFormatsOfTheFloor();
+    assertThat(status(last)).contains("nodes 1, 2 run an earlier release", HELD_BACK);
     lead(first);
     assertThat(client.read("get old").reply()).isEqualTo(LARGE_VALUE);
   }
@@ -181,7 +200,7 @@ class UpgradeEndToEndTest {
     upgraded.addAll(ALL);
     start(description -> writeOldLogs(description, FormatVersion.FIRST));
 
-    requireNewestFormats();
+    requireFormatsOfTheFloor();
   }
 
   /// Gives each node a log in old formats. Its members include the learner 4, which is down.
@@ -213,7 +232,7 @@ class UpgradeEndToEndTest {
     }
   }
 
-  private void requireNewestFormats() {
+  private void requireFormatsOfTheFloor() {
     putAtEachNode();
     NodeProcess last = cluster.nodes().getLast();
     assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);

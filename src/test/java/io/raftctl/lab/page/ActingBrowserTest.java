@@ -28,7 +28,7 @@ class ActingBrowserTest {
       window.answers = {};
       post = async (path, {node, from, to}) => {
         const target = node ?? from + '>' + to;
-        sent.push(path.slice('/v1/'.length) + ' ' + target);
+        sent.push(path.slice('v1/'.length) + ' ' + target);
         return answers[target] ?? {};
       };
       window.add = (node, now) =>

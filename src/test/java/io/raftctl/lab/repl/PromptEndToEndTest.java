@@ -211,6 +211,12 @@ class PromptEndToEndTest {
       person.expect("\nvalue");
       try (Browser browser = Browser.start()) {
         browser.open(pageAddress(person));
+        browser.awaitText("body", "serves only its owner");
+        person.type("open\r");
+        person.expect("on this machine");
+        Matcher address = Pattern.compile("open (http:\\S+)").matcher(person.screen());
+        assertThat(address.find()).isTrue();
+        browser.open(address.group(1));
         browser.awaitText("#sentence", "writes work");
       }
       person.type("exit\r");

@@ -35,7 +35,7 @@ class EarlyRefusalTest {
   @BeforeEach
   void open() throws IOException {
     one = new OneNode();
-    port = new SmallPort(10, one.services.grpc(TestAccess.of(one.node, false), null));
+    port = new SmallPort(10, one.services.grpc(TestAccess.of(one.node, false), null, false));
     client = new RawHttp2(port.number());
   }
 

@@ -24,6 +24,7 @@ import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
+import io.raftctl.proto.v1.MemberProof;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.raft.members.FormatVersion;
@@ -174,39 +175,32 @@ class AuthStreamsTest {
   }
 
   @Test
-  void streamsOutlastTheDisablingAndEnablingOfAuth() throws Exception {
+  void onlyStreamsWithALoginOutlastTheDisablingAndEnablingOfAuth() throws Exception {
     long lease = lease();
-    try (RecordedWatches ofUser = new RecordedWatches(as(1, user("ann", "a")));
-        RecordedWatches anonymous = new RecordedWatches(as(2))) {
+    try (RecordedWatches ofUser = new RecordedWatches(as(1, user("ann", "a")))) {
       watch(ofUser, "a");
       auth("disable", "{}");
-      watch(anonymous, "a");
       var renewals = renewals(as(1));
       assertThat(renew(renewals, lease)).isEqualTo(600);
       enable();
 
       assertThat(eventsAfterPuts(ofUser, "a")).containsExactly(1L);
-      assertThat(eventsAfterPuts(anonymous, "a")).containsExactly(2L);
-      assertThat(renew(renewals, lease)).isEqualTo(600);
-      assertThat(watch(anonymous, "a").getCancelReason()).endsWith("user name is empty");
+      assertThatThrownBy(() -> renew(renewals, lease)).hasMessageEndingWith("user name is empty");
     }
   }
 
+  /// The watch has no event. After UNAVAILABLE, etcd clients log in and resume it.
   @Test
-  void restartEndsTheWatchesFromBeforeAuthWasEnabled() throws Exception {
+  void enablingAuthEndsTheWatchesWithoutAUser() throws Exception {
     auth("disable", "{}");
     var stream = WatchGrpc.newBlockingV2Stub(as(2)).watch();
     var create = WatchCreateRequest.newBuilder().setKey(copyFromUtf8("g"));
     stream.write(WatchRequest.newBuilder().setCreateRequest(create).build());
     assertThat(stream.read().getCanceled()).isFalse();
+
     enable();
 
-    nodes.restart(2);
-
     assertThatThrownBy(stream::read).hasMessageStartingWith("UNAVAILABLE");
-    RangeRequest read = RangeRequest.newBuilder().setKey(copyFromUtf8("g")).build();
-    Await.until(
-        "the node serves again", () -> KVGrpc.newBlockingStub(as(2, root)).range(read).hasHeader());
     try (RecordedWatches again = new RecordedWatches(as(2))) {
       assertThat(watch(again, "g").getCancelReason()).endsWith("user name is empty");
     }
@@ -214,18 +208,20 @@ class AuthStreamsTest {
 
   /// The stream is refused by a rule for members, which applies only after the check of the caller.
   @Test
-  void withoutTlsAStrangerIsTakenForTheNodeThatItNames() throws Exception {
+  void strangerCannotUseTheIdOfAMember() throws Exception {
     var stream = PeerGrpc.newBlockingV2Stub(as(0)).deliver();
     stream.write(
         PeerBatch.newBuilder()
             .setCluster("test")
-            .setFrom("9")
+            .setFrom("3")
             .setTo("1")
+            .setAddress("127.0.0.1:1")
             .setFormats(FormatVersion.NEWEST)
             .build());
 
-    assertThat(stream.read().hasReceiver()).isTrue();
-    assertThatThrownBy(stream::read).hasMessageContaining("node 9 is not a member");
+    MemberProof shown = stream.read().getReceiver().getProof();
+    assertThat(shown.getSignature() + shown.getSecret()).isEmpty();
+    assertThatThrownBy(stream::read).hasMessageContaining("has no credential of the cluster");
   }
 
   @Test
@@ -258,7 +254,8 @@ class AuthStreamsTest {
 
       for (int node = 0; node < 3; node++) {
         assertThat(renew(renewals(as(node, ended)), lease)).isEqualTo(600);
-        assertThat(renew(renewals(as(node, "of another server")), lease)).isEqualTo(600);
+        var foreign = renewals(as(node, "of another server"));
+        assertThatThrownBy(() -> renew(foreign, lease)).hasMessageEndingWith("user name is empty");
         try (RecordedWatches stream = new RecordedWatches(as(node, ended))) {
           assertThat(watch(stream, "c1").getCancelReason())
               .isEqualTo("rpc error: code = Unauthenticated desc = etcdserver: invalid auth token");

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.raftctl.api.Address;
 import io.raftctl.proto.etcd.AuthGrpc;
 import io.raftctl.proto.etcd.AuthRoleAddRequest;
 import io.raftctl.proto.etcd.AuthRoleListRequest;
@@ -67,10 +68,10 @@ class CancelledCallsTest {
     // Only a node with a name has the metrics of etcd.
     EtcdSettings named =
         new EtcdSettings(
+            List.of(new Listener(new Address("127.0.0.1", 0), null, false)),
             List.of(),
             List.of(),
-            List.of(),
-            new MemberAttributes("name", List.of()),
+            new MemberAttributes("name", List.of("http://127.0.0.1:0")),
             usual.operationsMax(),
             usual.requestBytesMax(),
             usual.quotaBytes(),

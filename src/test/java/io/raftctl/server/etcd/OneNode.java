@@ -77,7 +77,7 @@ public final class OneNode implements AutoCloseable {
     served =
         new LocalMember(
             node,
-            new LocalMember.Names("test", SELF, members, () -> MemberAttributes.NONE),
+            new LocalMember.Names("test", SELF, members, members, () -> MemberAttributes.NONE),
             new LocalMember.Links(faults, traffic, ClientCredentials.NONE, List::of),
             null,
             store,
@@ -92,7 +92,7 @@ public final class OneNode implements AutoCloseable {
             new HealthService(
                 served, _ -> completedFuture(Optional.empty()), Long.MAX_VALUE, () -> 0, List::of),
             new Peering(
-                new PeerSettings("test", SELF, members, List.of(), false),
+                new PeerSettings("test", SELF, members, List.of(), false, false),
                 node,
                 1,
                 new PeeredNode("test", "1", List.of()),
@@ -100,7 +100,7 @@ public final class OneNode implements AutoCloseable {
             io,
             new VirtualThreads(node, io),
             _ -> {});
-    grpc = services.grpc(TestAccess.of(node, false), null);
+    grpc = services.grpc(TestAccess.of(node, false), null, false);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .bossEventLoopGroup(io.group())

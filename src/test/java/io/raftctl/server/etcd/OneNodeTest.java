@@ -261,7 +261,7 @@ class OneNodeTest {
 
   private static RouteRequest request(
       String method, String path, Map<String, String> query, Credentials client, String body) {
-    RequestOrigin origin = new RequestOrigin(null, null, null, false, false);
+    RequestOrigin origin = new RequestOrigin(null, null, null, false, false, false);
     return new RouteRequest(
         method,
         path,

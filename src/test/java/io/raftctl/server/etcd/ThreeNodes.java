@@ -87,7 +87,9 @@ public final class ThreeNodes implements AutoCloseable {
       close();
       throw e;
     }
-    members.values().forEach(address -> channels.add(connect(address)));
+    for (int node = 0; node < servers.size(); node++) {
+      channels.add(connect(address(node)));
+    }
     Await.until("all nodes can serve", () -> servers.stream().allMatch(it -> it.ready().isDone()));
   }
 
@@ -150,9 +152,13 @@ public final class ThreeNodes implements AutoCloseable {
     servers.set(node, TestNodes.start(settings(id), _ -> {}));
   }
 
+  /// The address for clients.
+  ///
   /// @param node its position in [#channels]
   Address address(int node) {
-    return List.copyOf(members.values()).get(node);
+    return etcd.isOfEtcdCommand()
+        ? TestNodes.clientAddress(servers.get(node))
+        : List.copyOf(members.values()).get(node);
   }
 
   /// The addresses of all nodes, for clients.

@@ -129,7 +129,11 @@ class PeerAdminTest {
             new LocalMember(
                 TestNodes.starting(SELF),
                 new LocalMember.Names(
-                    "test", SELF, new TreeMap<>(members), () -> MemberAttributes.NONE),
+                    "test",
+                    SELF,
+                    new TreeMap<>(members),
+                    new TreeMap<>(),
+                    () -> MemberAttributes.NONE),
                 new LocalMember.Links(
                     faults, new MessageCounts(), ClientCredentials.NONE, List::of),
                 null,

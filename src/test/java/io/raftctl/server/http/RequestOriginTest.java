@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A web page can send requests to any address that the browser reaches, including this machine.
 /// Requests that change something are refused if they come from a page of another site.
@@ -94,9 +95,27 @@ class RequestOriginTest {
   }
 
   @ParameterizedTest
-  @MethodSource("foreign")
-  void readOnlyRoutesAnswerEveryPage(String who, String host, String headers) throws Exception {
-    assertThat(operator("GET", "/status", host, headers)).startsWith("HTTP/1.1 200");
+  @ValueSource(strings = {"127.0.0.1", "localhost", "node2"})
+  void browserReadsByAKnownHost(String host) throws Exception {
+    assertThat(operator("GET", "/status", host, FIREFOX)).startsWith("HTTP/1.1 200");
+    assertThat(client("GET", "/v1/status", "", host, FIREFOX)).startsWith("HTTP/1.1 200");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {FIREFOX, "User-Agent: curl/8.5.0\r\nAccept-Language: en\r\n"})
+  void browserReadsOnlyProbesByAReboundName(String headers) throws Exception {
+    for (String path : List.of("/v1/log", "/v1/snapshot", "/v1/events", "/v1/status")) {
+      assertThat(client("GET", path, "", "evil.example", headers))
+          .startsWith("HTTP/1.1 403")
+          .contains("DNS rebinding");
+    }
+    assertThat(operator("GET", "/v1/keys", "evil.example", headers)).startsWith("HTTP/1.1 403");
+    assertThat(operator("GET", "/livez", "evil.example", headers)).startsWith("HTTP/1.1 200");
+  }
+
+  @ParameterizedTest
+  @MethodSource("ours")
+  void otherClientsReadByAnyName(String who, String host, String headers) throws Exception {
     assertThat(client("GET", "/v1/status", "", host, headers)).startsWith("HTTP/1.1 200");
   }
 

@@ -226,7 +226,7 @@ class ScriptedPageBrowserTest {
       browser.awaitText("#sentence", "writes work");
       browser.run(
           "window.sent = []; window.fetch = path =>"
-              + " new Promise((answer, fail) => path === '/' && sent.push({answer, fail}))");
+              + " new Promise((answer, fail) => path === '.' && sent.push({answer, fail}))");
       for (boolean hidden : new boolean[] {true, false, true, false}) {
         setHidden(browser, hidden);
       }

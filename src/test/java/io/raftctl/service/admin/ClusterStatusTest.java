@@ -174,7 +174,7 @@ class ClusterStatusTest {
             action.run();
           }
         };
-    Admission admission = new Admission(served.node(), served.members(), null, 1, 1, false);
+    Admission admission = new Admission(served.node(), served.members(), null, 1, 1);
     return new AdminService(served, admission, others, atOnce).cluster().join();
   }
 

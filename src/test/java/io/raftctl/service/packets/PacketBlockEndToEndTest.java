@@ -69,6 +69,7 @@ class PacketBlockEndToEndTest {
                 "0.0.0.0:9090",
                 "--data-dir",
                 folder.resolve("data" + node).toString(),
+                "--insecure",
                 "--faults",
                 "--packets"));
     words.addAll(List.of(peerOptions));

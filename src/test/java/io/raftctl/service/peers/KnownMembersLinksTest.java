@@ -14,6 +14,7 @@ import io.raftctl.service.packets.PacketFilter.Peer;
 import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerProof;
 import io.raftctl.transport.grpc.GrpcTransport;
 import io.raftctl.transport.grpc.IoThread;
 import java.util.List;
@@ -41,10 +42,12 @@ class KnownMembersLinksTest {
     NodeSettings settings = TestServer.settings("1", Map.of("2", at("two", 1)));
 
     knownMembers =
-        new KnownMembers(new PeerSettings("test", ONE, settings.members(), List.of(), false), node);
+        new KnownMembers(
+            new PeerSettings("test", ONE, settings.members(), List.of(), false, false), node);
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(() -> Greetings.of(ONE, at("one", 1)), null),
+            new GrpcTransport.Sender(
+                () -> Greetings.of(ONE, at("one", 1)), _ -> PeerProof.NONE, null),
             io,
             new LinkFaults(ONE),
             new MessageCounts(),

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 class MovedHostTest {
   private static final List<String> IDS = List.of("1", "2", "3");
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(5);
 
   @TempDir private Path folder;
 
@@ -43,6 +44,10 @@ class MovedHostTest {
   private final SortedMap<NodeId, Address> peers = new TreeMap<>();
 
   private NodeSettings settings(String id, Address listen) {
+    return settings(id, listen, Duration.ofMillis(500));
+  }
+
+  private NodeSettings settings(String id, Address listen, Duration electionTimeout) {
     return TestSettings.plain(
         "test",
         new NodeId(id),
@@ -51,7 +56,7 @@ class MovedHostTest {
         peers,
         List.of(),
         folder.resolve(id),
-        Duration.ofMillis(500),
+        electionTimeout,
         Duration.ofMillis(100),
         false,
         false,
@@ -95,6 +100,22 @@ class MovedHostTest {
       try (NodeServer third = start("3", now, _ -> {})) {
         Await.until("node 3 uses its address in the log", () -> third.address().equals(now));
       }
+    }
+  }
+
+  @Test
+  void leaderRecordsItsOwnNewAddress() throws Exception {
+    for (String id : IDS) {
+      peers.put(new NodeId(id), new Address("127.0.0.1", FreePorts.choose()));
+    }
+    Address now = new Address("127.0.0.1", FreePorts.choose());
+    // The other nodes campaign late, so node 3 leads before it has asked for the change.
+    try (NodeServer first =
+            TestNodes.start(settings("1", peers.get(new NodeId("1")), LONG_TIMEOUT), _ -> {});
+        NodeServer _ =
+            TestNodes.start(settings("2", peers.get(new NodeId("2")), LONG_TIMEOUT), _ -> {});
+        NodeServer _ = start("3", now, _ -> {})) {
+      Await.until("the new address is recorded", () -> cluster(first).contains(now.toString()));
     }
   }
 

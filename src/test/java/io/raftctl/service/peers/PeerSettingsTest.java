@@ -38,7 +38,7 @@ class PeerSettingsTest {
     SortedMap<NodeId, Address> members = new TreeMap<>();
     nodes(peers).forEach(node -> members.put(node, PeeredNode.address(node)));
     List<Address> join = joins ? List.of(PeeredNode.address(id(2))) : List.of();
-    PeerSettings settings = new PeerSettings("test", id(1), members, join, false);
+    PeerSettings settings = new PeerSettings("test", id(1), members, join, false, false);
 
     var start = assertThatCode(() -> settings.requireFit(cluster.raft(1), "data"));
     if (refusal == null) {

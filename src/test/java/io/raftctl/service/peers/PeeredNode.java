@@ -39,6 +39,10 @@ public final class PeeredNode implements Background, PeerConnections, Peers {
   private final Schedule schedule = new Schedule();
 
   public PeeredNode(String cluster, String id, List<String> peers) {
+    this(cluster, id, peers, false);
+  }
+
+  PeeredNode(String cluster, String id, List<String> peers, boolean bootstrapsWithMajority) {
     NodeId self = new NodeId(id);
     SortedMap<NodeId, Address> members = new TreeMap<>();
     Stream.concat(Stream.of(id), peers.stream())
@@ -50,7 +54,11 @@ public final class PeeredNode implements Background, PeerConnections, Peers {
     node.members = Configuration.of(members.keySet());
     peering =
         new Peering(
-            new PeerSettings(cluster, self, members, List.of(), false), node, 1, this, log::add);
+            new PeerSettings(cluster, self, members, List.of(), false, bootstrapsWithMajority),
+            node,
+            1,
+            this,
+            log::add);
     peering.known().connect(this);
     peering.start(this, address(self));
   }

@@ -13,6 +13,8 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerRefusal;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.pcollections.TreePMap;
 
 /// Node 1 of three decides about its peers and about itself. In its own cluster, node `n` has the
 /// incarnation `10 + n`.
@@ -35,8 +38,8 @@ class PeeringTest {
   private static final Configuration FOREIGN = founded(21, 22, 23);
   private static final Address ELSEWHERE = new Address("elsewhere", 1);
 
-  private final PeeredNode one = new PeeredNode("test", "1", List.of("2", "3"));
-  private final Peering peering = one.peering;
+  private PeeredNode one = new PeeredNode("test", "1", List.of("2", "3"));
+  private Peering peering = one.peering;
 
   PeeringTest() {
     runWith(OURS, 11, false);
@@ -262,8 +265,134 @@ class PeeringTest {
   }
 
   @Nested
-  class Founding {
-    Founding() {
+  class FoundingWithAll {
+    FoundingWithAll() {
+      runWith(EMPTY, 31, false);
+    }
+
+    @Test
+    void waitsUntilEachPeerHasAnswered() {
+      assertThat(one.node.isFoundingBlocked).isTrue();
+      answers(empty(2));
+      peering.contacted(id(3), null);
+      one.passSeconds(3);
+      assertThat(one.node.isFoundingBlocked).isTrue();
+      assertThat(peering.conflicts())
+          .singleElement()
+          .asString()
+          .contains("waits for node 3 at node-3:1", "--bootstrap-majority")
+          .doesNotContain("node 2");
+
+      peering.contacted(id(2), null);
+      answers(empty(3));
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+
+    @Test
+    void peerWithDataIsAwaitedAfterItHasStopped() {
+      answers(empty(2));
+      answers(empty(3));
+      answers(greeting(3, 33, EMPTY.withIdentity(ClusterIdentity.unfounded(5)), false));
+      peering.contacted(id(3), null);
+      assertThat(one.node.isFoundingBlocked).isTrue();
+    }
+
+    @Test
+    void anotherNodeAtThePeersAddressDoesNotCount() {
+      answers(empty(2));
+      refuses(3, empty(2), RefusalKind.OTHER);
+      assertThat(one.node.isFoundingBlocked).isTrue();
+    }
+
+    @Test
+    void restoredNodeNeedsOnlyAMajority() {
+      runWith(EMPTY.withIdentity(ClusterIdentity.unfounded(5)), 31, false);
+      assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+  }
+
+  @Nested
+  class WithAuth {
+    private static final Configuration CURRENT = OURS.withFormats(FormatVersion.NEWEST);
+
+    WithAuth() {
+      runWith(CURRENT, 11, false);
+      one.node.access = withKey("key");
+    }
+
+    private static AccessTable withKey(String key) {
+      return new AccessTable(
+          1, TreePMap.empty(), new UserTable(true, 2, key, TreePMap.empty(), TreePMap.empty()));
+    }
+
+    private static Peering node(int id, AccessTable access) {
+      PeeredNode node = new PeeredNode("test", "" + id, List.of("1"));
+      node.node.access = access;
+      return node.peering;
+    }
+
+    private static Greeting call(Greeting sender, Peering from, int to) {
+      return sender.withProof(from.proofFor(id(to)));
+    }
+
+    @Test
+    void signatureCountsForOneSenderReceiverAndAddress() {
+      Peering two = node(2, withKey("key"));
+
+      assertThat(refusal(call(member(2), two, 3))).isNotNull();
+      assertThat(refusal(call(member(3), two, 1))).isNotNull();
+      assertThat(refusal(call(copy(member(2), ELSEWHERE), two, 1))).isNotNull();
+      assertThat(refusal(call(member(2), node(2, withKey("stolen")), 1))).isNotNull();
+      assertThat(refusal(call(member(2), two, 1))).isNull();
+    }
+
+    @Test
+    void nodeWithoutTheKeyCountsOnceItHasAnsweredAtItsAddress() {
+      Peering two = node(2, AccessTable.EMPTY);
+      Greeting rejoining = greeting(2, 32, EMPTY, true);
+      assertThat(refusal(call(rejoining, two, 1))).isEqualTo(RefusalKind.UNDECIDED);
+
+      Greeting answer = rejoining.withProof(two.answerTo(id(1)).proof());
+      answers(answer);
+
+      assertThat(refusal(call(rejoining, two, 1))).isNull();
+      assertThat(refusal(answer)).as("anybody can get the answer").isNotNull();
+      assertThat(refusal(call(rejoining, two, 3))).as("node 3 knows this secret").isNotNull();
+    }
+
+    @Test
+    void strangerChangesNoAddress() {
+      peering.contacted(id(3), null);
+
+      assertThat(refusal(copy(greeting(3, 33, EMPTY, true), ELSEWHERE)))
+          .isEqualTo(RefusalKind.OTHER);
+      assertThat(refusal(member(4))).isEqualTo(RefusalKind.OTHER);
+      assertThat(one.addresses)
+          .containsOnlyKeys(id(1), id(2), id(3))
+          .doesNotContainValue(ELSEWHERE);
+    }
+
+    @Test
+    void restoredNodeWithoutAKeyRefusesStrangers() {
+      runWith(EMPTY.withIdentity(ClusterIdentity.unfounded(5)), 31, false);
+      one.node.access = withKey("");
+      peering.contacted(id(3), null);
+
+      assertThat(refusal(copy(empty(3), ELSEWHERE))).isEqualTo(RefusalKind.OTHER);
+    }
+
+    @Test
+    void noProofIsNeededDuringTheUpgrade() {
+      runWith(OURS.withFormats(FormatVersion.RELEASE_0_7), 11, false);
+      assertThat(refusal(member(2))).isNull();
+    }
+  }
+
+  @Nested
+  class FoundingWithAMajority {
+    FoundingWithAMajority() {
+      one = new PeeredNode("test", "1", List.of("2", "3"), true);
+      peering = one.peering;
       runWith(EMPTY, 31, false);
     }
 
@@ -440,6 +569,7 @@ class PeeringTest {
     @Test
     void emptyNodeFoundsNoClusterUntilTheOldNodeIsUpgraded() {
       runWith(EMPTY, 31, false);
+      answers(empty(3));
       peering.contacted(id(2), PeerConnections.Response.withoutGreeting(address(id(2))));
       peering.contacted(id(2), null);
       one.passSeconds(3);

@@ -18,6 +18,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerProof;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.net.InetSocketAddress;
@@ -45,7 +46,7 @@ class OldReleaseTest {
         IoThread io = new IoThread("io-2");
         GrpcTransport two =
             new GrpcTransport(
-                new GrpcTransport.Sender(() -> old, null),
+                new GrpcTransport.Sender(() -> old, _ -> PeerProof.NONE, null),
                 io,
                 new LinkFaults(TWO),
                 new MessageCounts(),

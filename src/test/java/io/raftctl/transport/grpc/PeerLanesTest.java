@@ -21,6 +21,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerProof;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +98,9 @@ class PeerLanesTest {
         GrpcTransport transport =
             new GrpcTransport(
                 new GrpcTransport.Sender(
-                    () -> Greetings.of(ONE, new Address("127.0.0.1", 1)), null),
+                    () -> Greetings.of(ONE, new Address("127.0.0.1", 1)),
+                    _ -> PeerProof.NONE,
+                    null),
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),
@@ -140,7 +143,9 @@ class PeerLanesTest {
         GrpcTransport transport =
             new GrpcTransport(
                 new GrpcTransport.Sender(
-                    () -> Greetings.of(ONE, new Address("127.0.0.1", 1)), null),
+                    () -> Greetings.of(ONE, new Address("127.0.0.1", 1)),
+                    _ -> PeerProof.NONE,
+                    null),
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),

@@ -32,7 +32,7 @@ class PeerRefusalTest {
   private final MessageCounts traffic = new MessageCounts();
   private final PeerService service =
       new PeerService(
-          () -> Greetings.of(SELF, null),
+          _ -> Greetings.of(SELF, null),
           (_, _, _) -> null,
           new LinkFaults(SELF),
           traffic,

@@ -31,6 +31,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.transport.Greetings;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.PeerProof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,7 +167,8 @@ class RenewedCertificateTest {
   private GrpcTransport connect(IoThread io, Server peer, TlsIdentity own) {
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(() -> Greetings.of(ONE, new Address("127.0.0.1", 1)), own),
+            new GrpcTransport.Sender(
+                () -> Greetings.of(ONE, new Address("127.0.0.1", 1)), _ -> PeerProof.NONE, own),
             io,
             new LinkFaults(ONE),
             new MessageCounts(),

@@ -58,7 +58,7 @@ final class WiredNode implements AutoCloseable {
     this.io = new IoThread("io-" + id);
     PeerService service =
         new PeerService(
-            peered.peering::greeting,
+            peered.peering::answerTo,
             this::refusal,
             faults,
             traffic,
@@ -84,7 +84,7 @@ final class WiredNode implements AutoCloseable {
   void connect(Map<NodeId, Address> peers) {
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(peered.peering::greeting, null),
+            new GrpcTransport.Sender(peered.peering::greeting, peered.peering::proofFor, null),
             io,
             faults,
             traffic,

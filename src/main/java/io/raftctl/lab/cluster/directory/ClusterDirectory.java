@@ -256,7 +256,11 @@ public record ClusterDirectory(Path path) {
 
   /// Deletes the directory if it is empty. A directory that another process uses is not empty.
   public void removeIfEmpty() {
-    boolean _ = path.toFile().delete(); // The reason of the failed start matters more.
+    try {
+      LocalFiles.deleteIfUnused(path);
+    } catch (IOException e) {
+      // The reason of the failed start matters more.
+    }
   }
 
   /// The content of `cluster.json`, or nothing if the file is missing.
@@ -264,6 +268,7 @@ public record ClusterDirectory(Path path) {
     Path file = path.resolve(DESCRIPTION);
     try {
       String text = Files.readString(file);
+      Endpoints.requireOwn(file);
       ClusterDescription saved = ClusterJson.read(text, path);
       // A copy keeps its ports: at others, its nodes would mix with those of the original, whose
       // addresses can be in the log.
@@ -390,9 +395,11 @@ public record ClusterDirectory(Path path) {
   private void delete(Predicate<String> chosen) {
     clear(chosen);
     try {
-      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && list(path).isEmpty()) {
-        Files.deleteIfExists(path);
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        LocalFiles.deleteIfUnused(path);
       }
+    } catch (NoSuchFileException e) {
+      // Another process has deleted it.
     } catch (IOException e) {
       throw FileErrors.failed("cannot remove " + path, e);
     }
@@ -416,6 +423,7 @@ public record ClusterDirectory(Path path) {
       }
       // The description is deleted last, so that an interrupted removal can be repeated.
       Files.deleteIfExists(path.resolve(DESCRIPTION));
+      var _ = LocalFiles.clearIfUnused(path);
     } catch (IOException e) {
       throw FileErrors.failed("cannot remove " + path, e);
     }

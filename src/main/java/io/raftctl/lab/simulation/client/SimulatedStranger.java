@@ -2,12 +2,16 @@ package io.raftctl.lab.simulation.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.NodeRun;
 import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.Input.Consistency;
+import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
@@ -16,10 +20,13 @@ import io.raftctl.service.RequestException;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
+import io.raftctl.transport.Greeting;
+import io.raftctl.transport.PeerProof;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,8 +34,11 @@ import java.util.function.Supplier;
 /// A client with a certificate but no user, in a cluster with Auth on. It must get no data from a
 /// node in any state, unless that node has had its data since before Auth was enabled and has not
 /// learned of it yet.
+///
+/// It also poses as a node. A node that knows of Auth must not take its messages.
 public final class SimulatedStranger {
   private static final KeyRange KEYS = KeyRange.ALL;
+  private static final Address ADDRESS = new Address("stranger", 1);
   private static final Credentials CREDENTIALS =
       new Credentials(
           new CertifiedName(List.of(), List.of("stranger"), List.of(), Set.of(), "stranger"),
@@ -57,6 +67,7 @@ public final class SimulatedStranger {
     if (run == null || mayMissAuth || node.pausedUntilMicros() > world.nowMicros()) {
       return;
     }
+    poseAsNode(node, run);
     SimulatedServices services = run.services();
     Caller caller;
     try {
@@ -90,6 +101,40 @@ public final class SimulatedStranger {
                 .watches()
                 .start(caller, KEYS)
                 .thenRun(() -> caller.current().requireRead(KEYS)));
+  }
+
+  /// Uses each other node's id with all that anybody can learn from its answers.
+  private void poseAsNode(SimulatedNode node, NodeRun run) {
+    if (!run.services().commands().node().access().users().isEnabled()
+        || node.members().formats() < FormatVersion.RELEASE_0_8) {
+      return;
+    }
+    for (SimulatedNode other : world.machines()) {
+      NodeRun original = other.run();
+      // A node that is down is replaced by an empty one, which has the same cluster name.
+      Greeting seen = (original == null ? run : original).peering().answerTo(node.id());
+      NodeIdentity identity =
+          original != null
+              ? seen.identity()
+              : new NodeIdentity(
+                  other.id(), 1, ClusterIdentity.NONE, new TreeMap<>(), 0, true, false);
+      String hash = seen.proof().secretHash();
+      Greeting forged =
+          new Greeting(
+              seen.cluster(),
+              other.id(),
+              ADDRESS,
+              identity == null ? 1 : identity.incarnation(),
+              seen.formats(),
+              seen.process(),
+              identity,
+              new PeerProof(hash, hash, hash));
+      Violation.unless(
+          run.peering().admission().refusal(forged, node.id().value(), null) != null,
+          "users: node %s takes a stranger for node %s",
+          node.id(),
+          other.id());
+    }
   }
 
   private void expectRefusal(

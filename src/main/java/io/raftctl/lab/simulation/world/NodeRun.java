@@ -216,7 +216,7 @@ public final class NodeRun implements AutoCloseable {
     return connections;
   }
 
-  Peering peering() {
+  public Peering peering() {
     return services.peering();
   }
 
@@ -227,6 +227,14 @@ public final class NodeRun implements AutoCloseable {
         ? full
         : new Greeting(
             full.cluster(), id, full.address(), node.incarnation(), full.formats(), 0, null);
+  }
+
+  Greeting greetingTo(NodeId peer) {
+    return greeting().withProof(peering().proofFor(peer));
+  }
+
+  Greeting answerTo(NodeId sender) {
+    return greeting().withProof(peering().answerTo(sender).proof());
   }
 
   /// Why this node does not take a sender's messages, or null. The nodes of the paper take all.
@@ -258,7 +266,7 @@ public final class NodeRun implements AutoCloseable {
       for (Message message : messages) {
         Address address = connections.of(message.to());
         if (address != null) {
-          world.send(node, greeting(), message, address);
+          world.send(node, greetingTo(message.to()), message, address);
         }
       }
     }

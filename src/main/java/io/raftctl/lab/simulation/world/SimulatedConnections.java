@@ -138,13 +138,13 @@ final class SimulatedConnections implements PeerConnections {
     if (there == null || world.network().cutFrom(node.id()).contains(peer)) {
       return null;
     }
-    PeerRefusal refusal = there.refusal(node, run.greeting(), peer);
+    PeerRefusal refusal = there.refusal(node, run.greetingTo(peer), peer);
     if (!world.network().areLinked(node.id(), peer)) {
       return null;
     }
     connection.answering = there;
     boolean isRefused = refusal != null && refusal.kind() != RefusalKind.UNDECIDED;
-    return new Response(address, there.greeting(), isRefused ? refusal : null);
+    return new Response(address, there.answerTo(node.id()), isRefused ? refusal : null);
   }
 
   /// Whether the current run of this machine gave the last answer under its id.

@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Problem;
 import io.raftctl.api.status.Members;
+import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.lifecycle.InitialMembers;
@@ -35,6 +36,10 @@ public final class SimulatedOptions implements InitialMembers.Flags {
   private String cluster = SimulatedNode.CLUSTER;
   private boolean isOfEtcdCommand;
 
+  /// Whether `raftctl node` has `--bootstrap-majority`. Stories need it, because they cut links
+  /// before the first election. So only worlds with random partitions leave it out.
+  private boolean bootstrapsWithMajority;
+
   /// The content of the file `initial-cluster`; null if there is none.
   private @Nullable InitialMembers stored;
 
@@ -45,6 +50,7 @@ public final class SimulatedOptions implements InitialMembers.Flags {
     this.node = node;
     this.world = world;
     this.id = id;
+    this.bootstrapsWithMajority = !world.config().has(FaultConfig.PARTITIONS);
   }
 
   void setPeers(@Nullable SortedMap<NodeId, Address> others) {
@@ -57,6 +63,10 @@ public final class SimulatedOptions implements InitialMembers.Flags {
 
   void useEtcdCommand() {
     isOfEtcdCommand = true;
+  }
+
+  void waitForAllPeers() {
+    bootstrapsWithMajority = false;
   }
 
   public void joinThrough(List<Address> addresses) {
@@ -82,7 +92,8 @@ public final class SimulatedOptions implements InitialMembers.Flags {
     returning = null;
     if (once == null && !isOfEtcdCommand) {
       PeerSettings given = ofNodeCommand();
-      PeerSettings running = new PeerSettings(cluster, id, given.members(), join, false);
+      PeerSettings running =
+          new PeerSettings(cluster, id, given.members(), join, false, bootstrapsWithMajority);
       return new Start(
           given, running, isFounder() ? List.copyOf(given.members().keySet()) : List.of());
     }
@@ -96,7 +107,12 @@ public final class SimulatedOptions implements InitialMembers.Flags {
   private PeerSettings ofNodeCommand() {
     InitialMembers listed = listed();
     return new PeerSettings(
-        cluster, id, listed.peers(), isFounder() ? List.of() : join, isOfEtcdCommand);
+        cluster,
+        id,
+        listed.peers(),
+        isFounder() ? List.of() : join,
+        isOfEtcdCommand,
+        isOfEtcdCommand || bootstrapsWithMajority);
   }
 
   private PeerSettings ofEtcdCommand(Disk disk) throws IOException {
@@ -104,7 +120,7 @@ public final class SimulatedOptions implements InitialMembers.Flags {
         InitialMembers.choose(NodeDirectory.owner(disk), stored, this, disk.toString());
     Violation.unless(found.id().equals(id), "identity: node %s starts as node %s", id, found.id());
     stored = found;
-    return new PeerSettings(found.cluster(), id, found.peers(), found.join(), true);
+    return new PeerSettings(found.cluster(), id, found.peers(), found.join(), true, true);
   }
 
   /// The machine has got another disk.

@@ -93,7 +93,6 @@ public final class SimulatedServices implements Background {
         new AssembledServices.Settings(
             RequestRules.OPERATIONS_MAX,
             CommandSize.DEFAULT_BYTES_MAX,
-            false,
             Logins.Lifetime.DEFAULT,
             Passwords.COST_DEFAULT,
             new Retention.Unlimited(),

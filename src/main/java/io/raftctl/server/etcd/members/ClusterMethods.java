@@ -73,12 +73,9 @@ public final class ClusterMethods {
     this.learnersMax = learnersMax;
   }
 
-  /// @param listNeedsUser breaks `--cluster` of an etcdctl before 3.6.10, which asks without its
-  ///   user
-  public List<RpcMethod<?, ?>> all(boolean listNeedsUser) {
+  public List<RpcMethod<?, ?>> all() {
     return List.of(
-        RpcMethod.blocking(
-            ClusterGrpc.getMemberListMethod(), listNeedsUser ? ClientRole.READ : null, this::list),
+        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), ClientRole.READ, this::list),
         change(
             ClusterGrpc.getMemberAddMethod(),
             (add, now) ->

@@ -35,6 +35,9 @@ public final class KnownAttributes {
   private final ConcurrentMap<NodeId, CompletableFuture<Void>> questions =
       new ConcurrentHashMap<>();
 
+  /// Whether the members serve clients only at their client URLs, as with `raftctl etcd`.
+  private volatile boolean hasClientPorts;
+
   /// @param scheme the scheme of the nodes' addresses, `http` or `https`
   public KnownAttributes(LocalMember served, Peers peers, String scheme) {
     this.served = served;
@@ -45,8 +48,9 @@ public final class KnownAttributes {
   /// Takes the attributes from a file, and keeps it up to date from now on. So a node that restarts
   /// still lists the URLs of a member that is down.
   public void keepIn(Path directory, Background background, Consumer<String> log) {
+    hasClientPorts = true;
     AttributesFile file = new AttributesFile(directory, new RateLimitedLog(log));
-    reported.putAll(file.read());
+    file.read().forEach(this::remember);
     keep(file, background);
   }
 
@@ -90,10 +94,16 @@ public final class KnownAttributes {
 
   private void remember(NodeId node, @Nullable NodeReport report) {
     if (report != null) {
-      reported.put(
-          node,
-          new MemberAttributes(
-              report.details().names().name(), report.details().names().clientUrls()));
+      NodeReport.Names names = report.details().names();
+      remember(node, new MemberAttributes(names.name(), names.clientUrls()));
+    }
+  }
+
+  private void remember(NodeId node, MemberAttributes attributes) {
+    reported.put(node, attributes);
+    if (hasClientPorts) {
+      Address.ofFirstUrl(of(node).clientUrls())
+          .ifPresent(address -> served.clientAddresses().put(node, address));
     }
   }
 

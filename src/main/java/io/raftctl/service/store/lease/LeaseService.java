@@ -131,7 +131,7 @@ public final class LeaseService {
   /// A stream that renews the lease of each request.
   public RequestStream<Long> keepAlive(Caller caller, ReplyStream<State> client) {
     caller.api().requireVoter(store.status());
-    return new KeepAliveStream(id -> caller.renewing().step(now -> renew(now, id)), client);
+    return new KeepAliveStream(id -> caller.step(now -> renew(now, id)), client);
   }
 
   public CompletableFuture<State> timeToLive(Caller caller, long id, boolean withKeys) {

@@ -81,4 +81,10 @@ public final class WatchService {
   public void reportProgress() {
     List.copyOf(streams).forEach(WatchStream::reportProgress);
   }
+
+  /// Ends the watches that their clients may no longer have. Events are checked anyway, so this
+  /// only tells idle clients sooner.
+  public void checkAccess() {
+    List.copyOf(streams).forEach(WatchStream::checkAccess);
+  }
 }

@@ -94,6 +94,9 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// Whether a compaction has made progress reports due, also for watches that had events lately.
   private final AtomicBoolean compactionReportsDue = new AtomicBoolean();
 
+  /// Whether the users have changed since the last turn.
+  private final AtomicBoolean accessChanged = new AtomicBoolean();
+
   private final Runnable onProgress = this::reportCompaction;
   private final Runnable onReported;
 
@@ -191,6 +194,11 @@ final class WatchStream implements RequestStream<WatchRequest> {
     turns.request();
   }
 
+  void checkAccess() {
+    accessChanged.set(true);
+    turns.request();
+  }
+
   private void reportCompaction() {
     compactionReportsDue.set(true);
     turns.request();
@@ -210,6 +218,9 @@ final class WatchStream implements RequestStream<WatchRequest> {
         Arrival arrival = requests.remove();
         answer(arrival);
         answered(arrival.request);
+      }
+      if (accessChanged.getAndSet(false)) {
+        cancelRevoked();
       }
       boolean reports = progressRequested || reportsDue || compactionReportsDue.get();
       boolean forAll = reports && compactionReportsDue.getAndSet(false);
@@ -341,7 +352,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
         new KeyWatch(id(wanted.id()), wanted.keys(), wanted.options(), from, now, this::due);
     watches.put(watch.id(), watch);
     usedIds.put(watch.id(), memory);
-    access.created(watch.id(), admitted);
+    access.created(admitted);
     client.send(new WatchReply.Created(watch.id(), now));
     if (from < 0) {
       cancelCompacted(watch);
@@ -373,7 +384,6 @@ final class WatchStream implements RequestStream<WatchRequest> {
     if (memory != null) {
       memory.close();
       active.remove(id);
-      access.ended(id);
       client.send(reply);
     }
   }

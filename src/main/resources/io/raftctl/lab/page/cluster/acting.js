@@ -33,7 +33,7 @@ async function request(...requests) {
   for (const [path, body] of requests) {
     const answer = await post(path, body);
     if (answer.failed) failure ??= answer;
-    else if (path === '/v1/unblock' && answer.blocked) failure ??= stillBlocked(body.from);
+    else if (path === 'v1/unblock' && answer.blocked) failure ??= stillBlocked(body.from);
   }
   if (failure) write(byId('answer'), problem(failure));
 }
@@ -59,10 +59,10 @@ function subject() {
  * nothing.
  */
 const healing = node => [
-  ['/v1/unblock', {node: node.id}],
+  ['v1/unblock', {node: node.id}],
   ...Object.values(run.head.nodes)
     .filter(peer => alive(peer) && peer.cut.includes(node.id))
-    .map(peer => ['/v1/unblock', {from: peer.id, to: node.id}]),
+    .map(peer => ['v1/unblock', {from: peer.id, to: node.id}]),
 ];
 
 function act(what) {
@@ -70,22 +70,22 @@ function act(what) {
   if (!node || !data.faults || (['kill', 'pause'].includes(what) && !data.processes)) return;
   acting.last = node.id;
   if (what === 'link') acting.from = node.id;
-  if (what === 'cut') request(...(isolated(node) ? healing(node) : [['/v1/block', {node: node.id}]]));
+  if (what === 'cut') request(...(isolated(node) ? healing(node) : [['v1/block', {node: node.id}]]));
   if (what === 'heal')
     request(
       ...Object.values(run.head.nodes)
         .filter(each => each.up && each.cut.length)
         .sort((a, b) => a.paused - b.paused) // Paused nodes do not answer, which takes time.
-        .map(({id}) => ['/v1/unblock', {node: id}]),
+        .map(({id}) => ['v1/unblock', {node: id}]),
     );
-  if (what === 'kill') request(['/v1/process', {node: node.id, action: node.up ? 'kill' : 'start'}]);
-  if (what === 'pause' && node.up) request(['/v1/process', {node: node.id, action: node.paused ? 'resume' : 'pause'}]);
+  if (what === 'kill') request(['v1/process', {node: node.id, action: node.up ? 'kill' : 'start'}]);
+  if (what === 'pause' && node.up) request(['v1/process', {node: node.id, action: node.paused ? 'resume' : 'pause'}]);
 }
 
 /** Cuts a link in both directions, or heals it. */
 function toggleLink(a, b) {
   const {nodes} = run.head,
-    path = linked(nodes[a], nodes[b]) ? '/v1/block' : '/v1/unblock';
+    path = linked(nodes[a], nodes[b]) ? 'v1/block' : 'v1/unblock';
   acting.from = null;
   if (a !== b) request([path, {from: a, to: b}], [path, {from: b, to: a}]);
 }
@@ -116,7 +116,7 @@ async function submit(command) {
   tell('write.waits');
   keys.l();
   note({what: 'asks', call, command, node});
-  const answer = await post('/v1/submit?node=' + node, {command, requestId, since, timeoutMillis: data.timeoutMillis}),
+  const answer = await post('v1/submit?node=' + node, {command, requestId, since, timeoutMillis: data.timeoutMillis}),
     {failed, code, index, reply} = answer;
   const outcome = failed ? (ENDS[code] ?? 'refused') : 'done';
   if (outcome === 'unknown')

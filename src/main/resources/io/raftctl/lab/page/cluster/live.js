@@ -85,12 +85,12 @@ function lose() {
 async function reconnect() {
   const check = ++source.checks;
   try {
-    const answer = await fetch('/', {signal: AbortSignal.timeout(4000)}),
+    const answer = await fetch('.', {signal: AbortSignal.timeout(4000)}),
       page = await answer.text();
     if (check !== source.checks) return;
     if (answer.status === 403) location.reload(); // Shows the form for another token.
     else if (!answer.ok || page.includes(byId('data').textContent)) listen();
-    else location.replace('/');
+    else location.replace('.');
   } catch {
     if (check === source.checks && !document.hidden) lose();
   }
@@ -142,7 +142,7 @@ const health = {answer: null, dueAt: 0};
 async function fetchHealth() {
   if (performance.now() < health.dueAt) return;
   health.dueAt = Infinity;
-  health.answer = await fetch('/v1/health', {signal: AbortSignal.timeout(6000)})
+  health.answer = await fetch('v1/health', {signal: AbortSignal.timeout(6000)})
     .then(reply => (reply.ok ? reply.json() : null))
     .catch(() => null);
   health.dueAt = performance.now() + 1000;

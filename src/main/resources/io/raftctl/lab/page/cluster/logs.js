@@ -190,7 +190,7 @@ async function fetchKeys(node) {
   // A node that has applied nothing does not know its users yet, and refuses to show keys.
   if (!node.applied || known.applied === node.applied || performance.now() < known.dueAt) return;
   appliedKeys.set(node.id, {...known, dueAt: Infinity});
-  const answer = await fetch('/v1/keys?node=' + encodeURIComponent(node.id), {signal: AbortSignal.timeout(4000)})
+  const answer = await fetch('v1/keys?node=' + encodeURIComponent(node.id), {signal: AbortSignal.timeout(4000)})
     .then(reply => (reply.ok ? reply.json() : null))
     .catch(() => null);
   // A program behind --exec has no keys.

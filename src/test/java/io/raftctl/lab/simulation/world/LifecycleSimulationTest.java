@@ -220,6 +220,28 @@ class LifecycleSimulationTest {
     assertThat(read(lost)).isEqualTo("ours");
   }
 
+  @Test
+  void emptyMajorityWaitsForTheLastNode() {
+    cluster =
+        new MixedDirectories(
+            1,
+            Origin.FOUNDED,
+            List.of(Directory.EMPTY, Directory.EMPTY, Directory.INTACT),
+            false,
+            false);
+    cluster.start(0);
+    cluster.start(1);
+    cluster.ours.pass(4 * PAUSE);
+
+    for (SimulatedNode empty : List.of(node(1), node(2))) {
+      assertThat(empty.raft().term()).isZero();
+      assertThat(empty.run().peering().conflicts())
+          .singleElement()
+          .asString()
+          .contains("waits for node 3");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void firstNodeOfAGrownClusterFoundsNoClusterAfterALostDisk(boolean mayRejoin) {

@@ -116,6 +116,7 @@ final class MixedDirectories {
       machine
           .world()
           .reroute((_, address) -> machines.get(ours.machines().indexOf(ours.at(address))));
+      machine.options().waitForAllPeers();
       if (rejoin) {
         machine.directory().allowRejoin();
       }

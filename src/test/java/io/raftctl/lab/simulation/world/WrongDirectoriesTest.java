@@ -63,17 +63,13 @@ class WrongDirectoriesTest {
           (number & 4) != 0);
     }
 
-    /// Whether enough empty nodes to found a cluster run for a while without a peer that has data.
+    /// Whether all nodes that the options of an empty node name are empty, and no member calls it.
     boolean letsEmptyNodesFound() {
       if (origin == Origin.GROWN) {
         return directories.getFirst() == Directory.EMPTY
             && directories.stream().noneMatch(Directory::hasClusterData);
       }
-      return Collections.frequency(directories, Directory.EMPTY) > 1
-          && order.stream()
-              .limit(areApart ? 2 : 3)
-              .map(directories::get)
-              .noneMatch(Directory::hasClusterData);
+      return Collections.frequency(directories, Directory.EMPTY) == 3;
     }
 
     /// Whether it depends on chance which history a node without data gets. A simulated node can
