@@ -45,7 +45,7 @@ build_once() {
   set -- mvn
   # The wrapper downloads Maven. A download of the sources may have lost its run bit.
   command -v mvn >/dev/null || set -- /bin/sh "${here%/*}/mvnw"
-  [ $# = 1 ] || [ -r "$2" ] || die "not built yet, and mvn is not in PATH: install Maven 3.8.7 or newer"
+  [ $# = 1 ] || [ -r "$2" ] || die "not built yet, and mvn is not in PATH: install Maven 3.10 or newer"
   waited=
   until mkdir -- "$lock" 2>/dev/null; do
     [ -d "$lock" ] || [ -w "$here" ] || die "not built yet, and the folder $here is not writable"

@@ -20,8 +20,9 @@
     <skipTests>false</skipTests>
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipITs>${skipTests}</skipITs>
+    <!-- The extension works with JUnit 5 and 6, so it is compiled against the older one. -->
     <junit.version>5.14.5</junit.version>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
   </properties>
 
   <!-- Provided, because the tests that use the jar choose the version of JUnit. -->
@@ -101,7 +102,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
 
       <!-- The same checks as for the program. -->
@@ -137,12 +138,12 @@
             <path>
               <groupId>com.google.errorprone</groupId>
               <artifactId>error_prone_core</artifactId>
-              <version>2.52.0</version>
+              <version>2.54.0</version>
             </path>
             <path>
               <groupId>com.uber.nullaway</groupId>
               <artifactId>nullaway</artifactId>
-              <version>0.14.3</version>
+              <version>0.14.4</version>
             </path>
           </annotationProcessorPaths>
         </configuration>
@@ -187,13 +188,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
 
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <!-- package-info names an annotation of a library that the jar does not need. -->
           <excludes>

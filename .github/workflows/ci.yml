@@ -20,7 +20,7 @@ jobs:
       - name: Install the tools
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git maven procps
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git procps
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # The tests build the earlier releases from their commits.
@@ -29,6 +29,8 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - name: Install the wrapper's Maven where all users can read it
+        run: MAVEN_USER_HOME=/opt/maven ./mvnw -B -v | sed -n 's|^Maven home. \(.*\)|\1/bin|p' >>"$GITHUB_PATH"
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -55,6 +57,9 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - name: Install the wrapper's Maven
+        shell: bash
+        run: ./mvnw -B -v | sed -n 's|^Maven home. \(.*\)|\1/bin|p' >>"$GITHUB_PATH"
       - name: Build the jar with the first run
         run: ${{ matrix.launcher }} version
       - name: Try the main commands with java -jar
