@@ -125,13 +125,12 @@ final class PromptCommandLine implements CommandLine {
     List<String> all = new ArrayList<>(words);
     if (inherited != null) {
       CommandSpec spec = Subcommands.spec(words.getFirst());
-      inherited.forEach(
-          (name, value) -> {
-            if (spec.findOption(name) != null
-                && words.stream().noneMatch(word -> word.startsWith(name))) {
-              all.add(1, name + "=" + value);
-            }
-          });
+      inherited.forEach((name, value) -> {
+        if (spec.findOption(name) != null
+            && words.stream().noneMatch(word -> word.startsWith(name))) {
+          all.add(1, name + "=" + value);
+        }
+      });
     }
     return all;
   }

@@ -211,9 +211,8 @@ public final class AdminClient {
   public JsonObject usage(Map<String, String> parameters) {
     String query =
         parameters.entrySet().stream()
-            .map(
-                it ->
-                    it.getKey() + "=" + URLEncoder.encode(it.getValue(), UTF_8).replace("+", "%20"))
+            .map(it ->
+                it.getKey() + "=" + URLEncoder.encode(it.getValue(), UTF_8).replace("+", "%20"))
             .collect(Collectors.joining("&"));
     try {
       return readWhenCaughtUp(

@@ -116,10 +116,9 @@ final class Survey<T> implements AutoCloseable {
       return Optional.ofNullable(status.leader())
           .flatMap(status::node)
           .filter(leader -> leader.endpoint() != null)
-          .map(
-              leader ->
-                  "it is cut off from the leader, node %s, which -e %s reaches"
-                      .formatted(leader.id(), leader.endpoint()))
+          .map(leader ->
+              "it is cut off from the leader, node %s, which -e %s reaches"
+                  .formatted(leader.id(), leader.endpoint()))
           .orElse("");
     } catch (ClusterException e) {
       return "";

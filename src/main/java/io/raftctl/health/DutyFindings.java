@@ -11,13 +11,12 @@ final class DutyFindings {
   static List<HealthFinding> of(NodeHealth node) {
     return node.measurements().duties().stream()
         .filter(report -> !hasKnownCause(node, report.duty()))
-        .map(
-            report ->
-                new HealthFinding(
-                    kind(report.duty()),
-                    node.id(),
-                    "Node %s %s.".formatted(node.id(), report.text()),
-                    remedy(node, report.duty())))
+        .map(report ->
+            new HealthFinding(
+                kind(report.duty()),
+                node.id(),
+                "Node %s %s.".formatted(node.id(), report.text()),
+                remedy(node, report.duty())))
         .toList();
   }
 

@@ -86,19 +86,17 @@ final class LinkFindings {
   private void checkConflicts() {
     if (found.stream().noneMatch(it -> it.kind() == Kind.WRONG_IDENTITY)) {
       cluster.nodes().stream()
-          .flatMap(
-              node ->
-                  node.status().details().conflicts().stream()
-                      .map(conflict -> "Node %s reports: %s.".formatted(node.id(), conflict)))
+          .flatMap(node ->
+              node.status().details().conflicts().stream()
+                  .map(conflict -> "Node %s reports: %s.".formatted(node.id(), conflict)))
           .findFirst()
-          .ifPresent(
-              evidence ->
-                  found.add(
-                      new HealthFinding(
-                          Kind.WRONG_IDENTITY,
-                          null,
-                          evidence,
-                          IDENTITY_REMEDY + ifDiskIsLost(evidence))));
+          .ifPresent(evidence ->
+              found.add(
+                  new HealthFinding(
+                      Kind.WRONG_IDENTITY,
+                      null,
+                      evidence,
+                      IDENTITY_REMEDY + ifDiskIsLost(evidence))));
     }
   }
 

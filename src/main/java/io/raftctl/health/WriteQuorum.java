@@ -137,15 +137,13 @@ public final class WriteQuorum {
   private boolean isPrompt(String voter) {
     boolean runs =
         cluster.node(voter).stream()
-            .anyMatch(
-                it ->
-                    !it.measurements().has(Consequence.DELAYS_COMMITS)
-                        && !it.status().details().state().equals("stopping"));
+            .anyMatch(it ->
+                !it.measurements().has(Consequence.DELAYS_COMMITS)
+                    && !it.status().details().state().equals("stopping"));
     return runs
         && cluster.node(Objects.requireNonNull(leader)).stream()
-            .noneMatch(
-                node ->
-                    node.peer(voter).filter(it -> PeerFindings.losesPackets(node, it)).isPresent());
+            .noneMatch(node ->
+                node.peer(voter).filter(it -> PeerFindings.losesPackets(node, it)).isPresent());
   }
 
   /// The number of failures that leave a majority, and a successor of the leader that reaches it.

@@ -432,22 +432,20 @@ public final class AsyncApplier implements Applier {
       reported = entry.index();
       calls.advanced();
       digests.advanced();
-      send(
-          () -> {
-            applied = entry.id();
-            pending.applied(entry, outcome);
-          });
+      send(() -> {
+        applied = entry.id();
+        pending.applied(entry, outcome);
+      });
     }
 
     @Override
     public void skippedTo(long index) {
       EntryId reached = applier.applied();
       reported = Math.max(reported, index);
-      send(
-          () -> {
-            applied = reached.index() > applied.index() ? reached : applied;
-            pending.skippedTo(index);
-          });
+      send(() -> {
+        applied = reached.index() > applied.index() ? reached : applied;
+        pending.skippedTo(index);
+      });
     }
 
     @Override

@@ -147,10 +147,9 @@ public class Node {
 
   /// Ends the node with its next turn, as a failure of the disk in that turn would.
   public void fail(StorageException cause) {
-    afterNextTurn(
-        () -> {
-          throw cause;
-        });
+    afterNextTurn(() -> {
+      throw cause;
+    });
   }
 
   /// Calls `done` exactly once, on a thread of the node or on this one. It must not block.

@@ -99,14 +99,13 @@ public final class NodeThreads implements AutoCloseable {
   /// Runs actions on `executor`. An exception there stops the node.
   private Executor guarded(Executor executor) {
     return action ->
-        executor.execute(
-            () -> {
-              try {
-                action.run();
-              } catch (RuntimeException | Error e) {
-                halt(e);
-              }
-            });
+        executor.execute(() -> {
+          try {
+            action.run();
+          } catch (RuntimeException | Error e) {
+            halt(e);
+          }
+        });
   }
 
   /// The core with the recovered log. Other threads own it after the start.

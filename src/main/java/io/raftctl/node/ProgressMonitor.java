@@ -106,9 +106,8 @@ public final class ProgressMonitor {
       sampledNanos = now;
       Map<NodeId, Progress.Summary> peers = raft.replication();
       followers.keySet().retainAll(peers.keySet());
-      peers.forEach(
-          (peer, state) ->
-              update(followers.computeIfAbsent(peer, _ -> new Follower(now)), state, raft, now));
+      peers.forEach((peer, state) ->
+          update(followers.computeIfAbsent(peer, _ -> new Follower(now)), state, raft, now));
     }
   }
 

@@ -148,9 +148,8 @@ final class Membership {
   private void beginIfAnswered(Role.Leader leader, Role.Changing changing) {
     Configuration next = changing.next;
     boolean decided =
-        next.hasQuorum(
-            node ->
-                leader.answeredRound(node) >= changing.round && next.hasTrustedIncarnation(node));
+        next.hasQuorum(node ->
+            leader.answeredRound(node) >= changing.round && next.hasTrustedIncarnation(node));
     if (decided) {
       leader.changing = null;
       appendChange(leader, changing.ticket, next);
@@ -282,13 +281,12 @@ final class Membership {
   long reachableTicks(Role.Leader leader) {
     return state
         .members()
-        .quorumIndex(
-            node -> {
-              Progress progress = leader.peers.get(node);
-              return node.equals(state.id())
-                  ? Long.MAX_VALUE
-                  : progress == null ? 0 : progress.ticksToSilence();
-            });
+        .quorumIndex(node -> {
+          Progress progress = leader.peers.get(node);
+          return node.equals(state.id())
+              ? Long.MAX_VALUE
+              : progress == null ? 0 : progress.ticksToSilence();
+        });
   }
 
   /// Continues a change, whichever leader has begun it. Called once a turn.
@@ -416,9 +414,8 @@ final class Membership {
     leader
         .bestPrepared(state.members()::votes)
         .filter(successor -> leader.matchIndex(successor) == last)
-        .ifPresent(
-            successor ->
-                state.out.sendNow(new Message.TimeoutNow(state.id(), successor, state.term)));
+        .ifPresent(successor ->
+            state.out.sendNow(new Message.TimeoutNow(state.id(), successor, state.term)));
     election.follow(state.term, null);
   }
 }

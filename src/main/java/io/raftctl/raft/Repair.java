@@ -115,9 +115,8 @@ final class Repair {
       case Role.Leader leader -> {
         transfers
             .successor(leader)
-            .ifPresent(
-                successor ->
-                    state.out.sendNow(new Message.TimeoutNow(state.id(), successor, state.term)));
+            .ifPresent(successor ->
+                state.out.sendNow(new Message.TimeoutNow(state.id(), successor, state.term)));
         election.follow(state.term, null);
       }
       case Role.PreCandidate _, Role.Candidate _ -> election.follow(state.term, null);

@@ -220,11 +220,10 @@ final class Replication {
         .flatMap(members -> members.allVoters().stream())
         .distinct()
         .sorted()
-        .filter(
-            node ->
-                (node.equals(state.id()) || leader.peers.containsKey(node))
-                    ? synced(leader, node) >= index
-                    : leader.vouchedBeforeChange.getOrDefault(node, 0L) >= index)
+        .filter(node ->
+            (node.equals(state.id()) || leader.peers.containsKey(node))
+                ? synced(leader, node) >= index
+                : leader.vouchedBeforeChange.getOrDefault(node, 0L) >= index)
         .toList();
   }
 

@@ -102,12 +102,11 @@ final class ReportedTerms {
     // and may have the forgotten vote. The sender is asked until the two logs agree. Nothing was
     // added unnoticed if the others can commit nothing without this node.
     boolean mayLackReturn = members.hasQuorum(node -> !node.equals(self));
-    reports.forEach(
-        (node, report) -> {
-          if (!mayLackReturn || Collections.disjoint(report.recorded, removed)) {
-            missing.remove(node);
-          }
-        });
+    reports.forEach((node, report) -> {
+      if (!mayLackReturn || Collections.disjoint(report.recorded, removed)) {
+        missing.remove(node);
+      }
+    });
     missing.removeAll(removed);
     missing.remove(self);
     return missing;

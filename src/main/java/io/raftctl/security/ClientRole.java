@@ -50,9 +50,8 @@ public enum ClientRole {
     return Arrays.stream(values())
         .filter(role -> role.text().equals(text.equals("operator") ? "operate" : text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'" + text + "' is not a role; use read, write, operate, break or metrics"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'" + text + "' is not a role; use read, write, operate, break or metrics"));
   }
 }

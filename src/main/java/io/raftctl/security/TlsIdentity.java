@@ -195,16 +195,15 @@ public final class TlsIdentity {
     Thread.ofPlatform()
         .daemon()
         .name("certificates")
-        .start(
-            () -> {
-              while (followed.get() != null) {
-                LockSupport.parkNanos(CHECK_NANOS);
-                TlsIdentity identity = followed.get();
-                if (identity != null) {
-                  identity.refresh(Instant.now());
-                }
-              }
-            });
+        .start(() -> {
+          while (followed.get() != null) {
+            LockSupport.parkNanos(CHECK_NANOS);
+            TlsIdentity identity = followed.get();
+            if (identity != null) {
+              identity.refresh(Instant.now());
+            }
+          }
+        });
   }
 
   /// Renews an own certificate if that is due, and reads the files again if they have changed.

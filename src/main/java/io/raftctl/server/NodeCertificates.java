@@ -61,10 +61,9 @@ public final class NodeCertificates {
 
   List<Measurements.Certificate> expiries() {
     return firstToEnd().entrySet().stream()
-        .map(
-            it ->
-                new Measurements.Certificate(
-                    it.getKey(), it.getValue().getNotAfter().toInstant().toEpochMilli()))
+        .map(it ->
+            new Measurements.Certificate(
+                it.getKey(), it.getValue().getNotAfter().toInstant().toEpochMilli()))
         .toList();
   }
 
@@ -108,12 +107,11 @@ public final class NodeCertificates {
   private List<String> problems(Instant now) {
     List<String> problems = new ArrayList<>();
     firstToEnd()
-        .forEach(
-            (file, certificate) -> {
-              if (!certificate.getNotAfter().toInstant().isAfter(now.plus(NOTICE))) {
-                problems.add(expiry(file, certificate, now));
-              }
-            });
+        .forEach((file, certificate) -> {
+          if (!certificate.getNotAfter().toInstant().isAfter(now.plus(NOTICE))) {
+            problems.add(expiry(file, certificate, now));
+          }
+        });
     if (tls != null) {
       checkUse(tls.identity(), CertificateUse.SERVER, problems);
       checkUse(tls.outgoing(), CertificateUse.CLIENT, problems);

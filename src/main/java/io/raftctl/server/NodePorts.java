@@ -81,11 +81,10 @@ final class NodePorts {
   /// @param refused called when a connection is refused because of TLS
   Address openForNodes(PeerService peers, Runnable refused) {
     PortTls tls =
-        tls(
-            refusal -> {
-              refused.run();
-              log.warn(refusal);
-            });
+        tls(refusal -> {
+          refused.run();
+          log.warn(refusal);
+        });
     NodeTls own = settings.network().tls();
     if (own != null && own.hasTwoCertificates()) {
       tls.ignoreUse();

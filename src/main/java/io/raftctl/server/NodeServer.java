@@ -235,10 +235,8 @@ public final class NodeServer implements AutoCloseable {
     new ConnectionLimit(connections, node.duties(), background).start();
     node.duties().add(() -> traffic.corruptMessages().report(System.nanoTime()));
     node.duties()
-        .add(
-            () ->
-                log.blockedTime()
-                    .map(it -> new DutyReport(Duty.WRITE_LOG_LINES, it.toMillis(), "")));
+        .add(() ->
+            log.blockedTime().map(it -> new DutyReport(Duty.WRITE_LOG_LINES, it.toMillis(), "")));
     HttpPort operatorPort =
         bindPorts(served, admin, page, peerService(faults, traffic), connections);
     // Not earlier: if this node is started twice, the second process finds its ports in use, and

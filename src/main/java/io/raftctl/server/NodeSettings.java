@@ -219,18 +219,17 @@ public record NodeSettings(
   }
 
   private void checkPeers() {
-    network.peers.forEach(
-        (peer, address) -> {
-          require(
-              address.port() != 0 || peer.equals(id),
-              "peer " + peer + " has port 0",
-              "name the port on which it listens");
-          NodeId other = owner(network.peers.headMap(peer), address);
-          require(
-              other == null || address.port() == 0,
-              "nodes " + other + " and " + peer + " cannot both have the address " + address,
-              "check --peers");
-        });
+    network.peers.forEach((peer, address) -> {
+      require(
+          address.port() != 0 || peer.equals(id),
+          "peer " + peer + " has port 0",
+          "name the port on which it listens");
+      NodeId other = owner(network.peers.headMap(peer), address);
+      require(
+          other == null || address.port() == 0,
+          "nodes " + other + " and " + peer + " cannot both have the address " + address,
+          "check --peers");
+    });
     // `--peers` may leave out this node. But if it lists an odd number of nodes, at least three, it
     // is probably complete, and `--id` is wrong.
     require(

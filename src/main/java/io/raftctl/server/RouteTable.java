@@ -108,9 +108,8 @@ final class RouteTable {
   Routes forMembers(AccessControl access) {
     List<Route> table = new ArrayList<>(own());
     table.removeIf(route -> !isOfThePage(route) && !FOR_NEW_MEMBERS.contains(route.pattern()));
-    table.replaceAll(
-        route ->
-            route.with(FOR_NEW_MEMBERS.contains(route.pattern()) ? WITHOUT_USER : MEMBERS_ONLY));
+    table.replaceAll(route ->
+        route.with(FOR_NEW_MEMBERS.contains(route.pattern()) ? WITHOUT_USER : MEMBERS_ONLY));
     table.add(version());
     table.add(unknown().with(MEMBERS_ONLY));
     return router(table, access);

@@ -18,21 +18,19 @@ public final class Blocking {
     Thread thread =
         Thread.ofVirtual()
             .name("request")
-            .start(
-                () -> {
-                  try {
-                    result.complete(steps.call());
-                  } catch (Exception failure) {
-                    result.completeExceptionally(failure);
-                  }
-                });
-    var _ =
-        result.whenComplete(
-            (_, _) -> {
-              if (result.isCancelled()) {
-                thread.interrupt();
+            .start(() -> {
+              try {
+                result.complete(steps.call());
+              } catch (Exception failure) {
+                result.completeExceptionally(failure);
               }
             });
+    var _ =
+        result.whenComplete((_, _) -> {
+          if (result.isCancelled()) {
+            thread.interrupt();
+          }
+        });
     return result;
   }
 

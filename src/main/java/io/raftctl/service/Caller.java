@@ -128,12 +128,11 @@ public record Caller(
   public <A> CompletableFuture<A> step(Function<Caller, CompletableFuture<A>> step) {
     try {
       return step.apply(current())
-          .exceptionallyCompose(
-              failure ->
-                  RequestException.unwrap(failure) instanceof RequestException problem
-                          && problem.refusal() == EtcdError.OLD_PERMISSIONS
-                      ? step(step)
-                      : CompletableFuture.failedFuture(failure));
+          .exceptionallyCompose(failure ->
+              RequestException.unwrap(failure) instanceof RequestException problem
+                      && problem.refusal() == EtcdError.OLD_PERMISSIONS
+                  ? step(step)
+                  : CompletableFuture.failedFuture(failure));
     } catch (RequestException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }

@@ -287,20 +287,19 @@ public final class CommandService {
             ? new NodeRequest.Submit(new SessionCommand.Cancel(id, since))
             : new NodeRequest.StateOf(id, since);
     return node.request(request, caller.timeout(), caller.cancellation())
-        .thenApply(
-            answer -> {
-              if (!(answer instanceof Answer.Known known)) {
-                throw problem(answer).about(id);
-              }
-              if (!cancels) {
-                caller.checkAgain();
-              }
-              return program == null && known.requestState() instanceof RequestState.Applied applied
-                  ? new Answer.Known(
-                      known.asOf(),
-                      new RequestState.Applied(applied.at(), ReadableText.reply(applied.reply())))
-                  : known;
-            });
+        .thenApply(answer -> {
+          if (!(answer instanceof Answer.Known known)) {
+            throw problem(answer).about(id);
+          }
+          if (!cancels) {
+            caller.checkAgain();
+          }
+          return program == null && known.requestState() instanceof RequestState.Applied applied
+              ? new Answer.Known(
+                  known.asOf(),
+                  new RequestState.Applied(applied.at(), ReadableText.reply(applied.reply())))
+              : known;
+        });
   }
 
   /// The state with everything that is committed now, for a snapshot.
@@ -322,25 +321,23 @@ public final class CommandService {
       ValueFiles.Pin pin = values.files().pin();
       caller.memory().onClose(pin::close);
       var _ =
-          state.thenAccept(
-              now -> {
-                if (now != null) {
-                  pin.narrowTo(() -> values.filesOf(now.state().machine()));
-                }
-              });
+          state.thenAccept(now -> {
+            if (now != null) {
+              pin.narrowTo(() -> values.filesOf(now.state().machine()));
+            }
+          });
     }
     if (mayBeStale) {
       node.afterNextTurn(() -> node.state(state::complete));
     } else {
       node.confirm(caller.timeout(), () -> node.state(state::complete), failed);
     }
-    return state.thenApply(
-        now -> {
-          if (now == null) {
-            throw noSnapshot("the state machine cannot write a snapshot now");
-          }
-          return now;
-        });
+    return state.thenApply(now -> {
+      if (now == null) {
+        throw noSnapshot("the state machine cannot write a snapshot now");
+      }
+      return now;
+    });
   }
 
   /// Stores a snapshot of everything that is committed now on this node's disk.
@@ -353,14 +350,12 @@ public final class CommandService {
         caller.timeout(),
         () -> current.complete(Objects.requireNonNull(node.saver())),
         answer -> current.completeExceptionally(problem(answer)));
-    return current.thenCompose(
-        saver ->
-            saver
-                .save()
-                .exceptionally(
-                    failure -> {
-                      throw noSnapshot(String.valueOf(failure.getMessage()));
-                    }));
+    return current.thenCompose(saver ->
+        saver
+            .save()
+            .exceptionally(failure -> {
+              throw noSnapshot(String.valueOf(failure.getMessage()));
+            }));
   }
 
   private void requireSnapshots() {
@@ -379,13 +374,11 @@ public final class CommandService {
   private RequestException noSnapshot(String why) {
     return node.duties().reports().stream()
         .filter(report -> report.duty() == Duty.SAVE_SNAPSHOTS)
-        .map(
-            report ->
-                new RequestException(
-                    ErrorCode.DENIED,
-                    "node %s cannot take a snapshot: %s"
-                        .formatted(node.status().id(), report.error()),
-                    "see its log"))
+        .map(report ->
+            new RequestException(
+                ErrorCode.DENIED,
+                "node %s cannot take a snapshot: %s".formatted(node.status().id(), report.error()),
+                "see its log"))
         .findAny()
         .orElseGet(() -> problem(new Answer.Unavailable(why)));
   }

@@ -58,12 +58,11 @@ public final class Identities {
     if (table.revision() == prepared.revision() && table.isEnabled() == prepared.isEnabled()) {
       background.brieflyAfter(PREPARATION_INTERVAL, next);
     } else {
-      background.soon(
-          () -> {
-            roleKeys.prepare(table);
-            changed.run();
-            background.brieflyAfter(PREPARATION_INTERVAL, next);
-          });
+      background.soon(() -> {
+        roleKeys.prepare(table);
+        changed.run();
+        background.brieflyAfter(PREPARATION_INTERVAL, next);
+      });
     }
   }
 

@@ -34,16 +34,15 @@ final class BackgroundCommand {
   void start() {
     repairs = values.repairs();
     hasFailed = false;
-    values.execute(
-        () -> {
-          try {
-            outcome = Outcome.of(command, before, values);
-          } catch (UnreadableValueException e) {
-            withoutReply = Outcome.withoutReply(command, before, values);
-            hasFailed = true;
-          }
-          values.wakeLoop();
-        });
+    values.execute(() -> {
+      try {
+        outcome = Outcome.of(command, before, values);
+      } catch (UnreadableValueException e) {
+        withoutReply = Outcome.withoutReply(command, before, values);
+        hasFailed = true;
+      }
+      values.wakeLoop();
+    });
   }
 
   boolean belongsTo(KeySpace space, byte[] other) {

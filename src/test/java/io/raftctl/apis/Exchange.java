@@ -188,13 +188,11 @@ final class Exchange {
     List<String> words = new ArrayList<>(List.of(reply.status()));
     reply
         .headers()
-        .forEach(
-            (name, value) -> {
-              if (!value.startsWith("application/json")) {
-                words.add(
-                    "(" + name + ": " + (name.equals("ETag") ? revisions(value) : value) + ")");
-              }
-            });
+        .forEach((name, value) -> {
+          if (!value.startsWith("application/json")) {
+            words.add("(" + name + ": " + (name.equals("ETag") ? revisions(value) : value) + ")");
+          }
+        });
     boolean isPage = reply.headers().getOrDefault("Content-Type", "").startsWith("text/html");
     if (!isPage && !(reply.isSuccess() && request.options().contains("no body"))) {
       reply.parts().forEach(part -> words.add(part(request, part)));

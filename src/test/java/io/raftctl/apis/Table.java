@@ -131,10 +131,8 @@ final class Table {
       }
     }
     List<String> lines = new ArrayList<>();
-    rows.forEach(
-        (place, clients) ->
-            lines.add(
-                "  %s%-8s %s: %s".formatted(mark, place.nodes, words(clients), place.answer)));
+    rows.forEach((place, clients) ->
+        lines.add("  %s%-8s %s: %s".formatted(mark, place.nodes, words(clients), place.answer)));
     return lines;
   }
 

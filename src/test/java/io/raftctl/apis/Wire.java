@@ -250,15 +250,13 @@ final class Wire implements AutoCloseable {
 
   private static Metadata metadata(Map<String, String> headers) {
     Metadata metadata = new Metadata();
-    headers.forEach(
-        (name, value) -> {
-          if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
-            metadata.put(
-                Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER), value.getBytes(UTF_8));
-          } else {
-            metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+        metadata.put(Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER), value.getBytes(UTF_8));
+      } else {
+        metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+      }
+    });
     return metadata;
   }
 

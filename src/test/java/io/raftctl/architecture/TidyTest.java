@@ -143,10 +143,8 @@ class TidyTest {
           .add(file.path().substring(slash + 1));
     }
     List<String> complaints = new ArrayList<>();
-    packages.forEach(
-        (folder, names) ->
-            complaints.addAll(
-                TidyRules.explainedPackage(folder.replaceFirst("^testing/", ""), names)));
+    packages.forEach((folder, names) ->
+        complaints.addAll(TidyRules.explainedPackage(folder.replaceFirst("^testing/", ""), names)));
     assertThat(complaints).isEmpty();
   }
 

@@ -62,11 +62,10 @@ class ClusterClientTest {
   void leaderOutsideTheEndpointsIsFound() throws Exception {
     try (ScriptedNode leader = ScriptedNode.leader(_ -> done("OK"));
         ScriptedNode follower =
-            ScriptedNode.start(
-                request ->
-                    request.target().equals(SUBMIT)
-                        ? notLeader(leader.endpoint())
-                        : status("2", "follower", 1, "1"))) {
+            ScriptedNode.start(request ->
+                request.target().equals(SUBMIT)
+                    ? notLeader(leader.endpoint())
+                    : status("2", "follower", 1, "1"))) {
       assertDone(client(TIMEOUT, follower.endpoint()).submit("put k v"));
       assertThat(follower.count(SUBMIT)).isOne();
       assertThat(leader.count(SUBMIT)).isOne();
@@ -210,11 +209,10 @@ class ClusterClientTest {
   @Test
   void expiredSessionIsReplacedIfNoAnswerWasLost() throws Exception {
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            request ->
-                request.body().getString("requestId").startsWith("0000000000c0ffee")
-                    ? error(410, "expired")
-                    : done("OK"))) {
+        ScriptedNode.leader(request ->
+            request.body().getString("requestId").startsWith("0000000000c0ffee")
+                ? error(410, "expired")
+                : done("OK"))) {
       ClusterClient client = client(TIMEOUT, leader.endpoint());
 
       assertDone(client.submit("put k v"));
@@ -227,11 +225,10 @@ class ClusterClientTest {
   void onlySettledRequestsAreReportedAsSettled() throws Exception {
     AtomicInteger lost = new AtomicInteger();
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            request ->
-                request.body().getString("command").equals("lost")
-                    ? lost.incrementAndGet() == 1 ? new Reply.Close() : error(400, "invalid")
-                    : done("OK"))) {
+        ScriptedNode.leader(request ->
+            request.body().getString("command").equals("lost")
+                ? lost.incrementAndGet() == 1 ? new Reply.Close() : error(400, "invalid")
+                : done("OK"))) {
       ClusterClient client = client(TIMEOUT, leader.endpoint());
       for (String command : List.of("a", "b", "lost", "c", "d")) {
         client.submit(command);
@@ -249,16 +246,15 @@ class ClusterClientTest {
   void outcomeIsQueriedAndCancelled() throws Exception {
     AtomicInteger asked = new AtomicInteger();
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            request ->
-                asked.incrementAndGet() == 1
-                    ? new Reply.Close()
-                    : request.body().getBoolean("cancel")
-                        ? new Reply.Json(200, "{\"state\":\"cancelled\",\"index\":9,\"term\":2}")
-                        : new Reply.Json(
-                            200,
-                            "{\"state\":\"applied\",\"index\":7,\"term\":2,\"ok\":true,"
-                                + "\"reply\":\"1\",\"asOf\":9}"))) {
+        ScriptedNode.leader(request ->
+            asked.incrementAndGet() == 1
+                ? new Reply.Close()
+                : request.body().getBoolean("cancel")
+                    ? new Reply.Json(200, "{\"state\":\"cancelled\",\"index\":9,\"term\":2}")
+                    : new Reply.Json(
+                        200,
+                        "{\"state\":\"applied\",\"index\":7,\"term\":2,\"ok\":true,"
+                            + "\"reply\":\"1\",\"asOf\":9}"))) {
       ClusterClient client = client(TIMEOUT, leader.endpoint());
       RequestId id = new RequestId(7, 1);
 
@@ -401,14 +397,13 @@ class ClusterClientTest {
   void readIsRepeatedAfterAnyFailure() throws Exception {
     AtomicInteger asked = new AtomicInteger();
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            _ ->
-                switch (asked.incrementAndGet()) {
-                  case 1 -> new Reply.Close();
-                  case 2 -> error(500, "failed");
-                  case 3 -> new Reply.Json(200, "{}");
-                  default -> done("v");
-                })) {
+        ScriptedNode.leader(_ ->
+            switch (asked.incrementAndGet()) {
+              case 1 -> new Reply.Close();
+              case 2 -> error(500, "failed");
+              case 3 -> new Reply.Json(200, "{}");
+              default -> done("v");
+            })) {
       assertThat(client(TIMEOUT, leader.endpoint()).read("get k").ok()).isTrue();
       assertThat(leader.count(READ)).isEqualTo(4);
     }

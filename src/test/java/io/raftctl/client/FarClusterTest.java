@@ -31,11 +31,10 @@ class FarClusterTest {
   private static final String CLUSTER = "GET /v1/cluster";
 
   private static ScriptedNode far(Function<Request, Reply> script) throws Exception {
-    return ScriptedNode.start(
-        request -> {
-          LockSupport.parkNanos(TWO_ROUND_TRIPS.toNanos());
-          return script.apply(request);
-        });
+    return ScriptedNode.start(request -> {
+      LockSupport.parkNanos(TWO_ROUND_TRIPS.toNanos());
+      return script.apply(request);
+    });
   }
 
   private static ClusterClient client(ScriptedNode... nodes) {
@@ -58,11 +57,10 @@ class FarClusterTest {
   void distantLeaderIsFoundWithoutAHint() throws Exception {
     try (ScriptedNode near = ScriptedNode.start(_ -> status("1", "candidate", 1, null));
         ScriptedNode leader =
-            far(
-                request ->
-                    request.target().equals("GET /v1/status")
-                        ? status("2", "leader", 1, "2")
-                        : done("OK"))) {
+            far(request ->
+                request.target().equals("GET /v1/status")
+                    ? status("2", "leader", 1, "2")
+                    : done("OK"))) {
       assertThat(client(near, leader).submit("put k v")).isInstanceOf(Outcome.Done.class);
     }
   }
@@ -72,11 +70,10 @@ class FarClusterTest {
   @LongRun
   void laterTriesHaveMoreTime() throws Exception {
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            _ -> {
-              LockSupport.parkNanos(Duration.ofMillis(2_500).toNanos());
-              return done("v");
-            })) {
+        ScriptedNode.leader(_ -> {
+          LockSupport.parkNanos(Duration.ofMillis(2_500).toNanos());
+          return done("v");
+        })) {
       assertThat(client(leader).read("get k").reply()).isEqualTo("v");
       assertThat(leader.count("POST /v1/read")).isEqualTo(2);
     }
@@ -87,14 +84,13 @@ class FarClusterTest {
   @LongRun
   void largeCommandHasMoreTimeForItsFirstTry() throws Exception {
     try (ScriptedNode leader =
-        far(
-            request -> {
-              if (request.target().equals("GET /v1/status")) {
-                return status("1", "leader", 1, "1");
-              }
-              LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
-              return done("OK");
-            })) {
+        far(request -> {
+          if (request.target().equals("GET /v1/status")) {
+            return status("1", "leader", 1, "1");
+          }
+          LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
+          return done("OK");
+        })) {
       assertThat(client(leader).submit("put k " + "x".repeat(700_000)))
           .isInstanceOf(Outcome.Done.class);
       assertThat(leader.count("POST /v1/submit")).isEqualTo(1);
@@ -124,9 +120,8 @@ class FarClusterTest {
              {"id":"1","reachable":true},{"id":"2","address":"inside:8080","reachable":true}]}\
             """);
     try (ScriptedNode near =
-            ScriptedNode.start(
-                request ->
-                    request.target().equals(CLUSTER) ? members : status("1", "leader", 1, "1"));
+            ScriptedNode.start(request ->
+                request.target().equals(CLUSTER) ? members : status("1", "leader", 1, "1"));
         ScriptedNode other = far(_ -> status("2", "follower", 1, "1"))) {
       assertThat(new AdminClient(client(near, other)).reach("2").endpoint())
           .isEqualTo(other.endpoint());
@@ -138,16 +133,15 @@ class FarClusterTest {
   void unconfirmedTransferIsIndeterminate() throws Exception {
     AtomicBoolean answered = new AtomicBoolean();
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            request ->
-                switch (request.target()) {
-                  case CLUSTER -> cluster(answered.get() ? null : "1", 1);
-                  case TRANSFER -> {
-                    answered.set(true);
-                    yield new Reply.Json(200, "{\"target\":\"2\"}");
-                  }
-                  default -> new Reply.Close();
-                })) {
+        ScriptedNode.leader(request ->
+            switch (request.target()) {
+              case CLUSTER -> cluster(answered.get() ? null : "1", 1);
+              case TRANSFER -> {
+                answered.set(true);
+                yield new Reply.Json(200, "{\"target\":\"2\"}");
+              }
+              default -> new Reply.Close();
+            })) {
       ClusterClient client =
           new ClusterClient(
               new Endpoints(List.of(leader.endpoint()), "the test"),

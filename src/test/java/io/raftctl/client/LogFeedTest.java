@@ -22,25 +22,20 @@ class LogFeedTest {
   /// A node with the entries up to `last`, which sends two at a time. It breaks the connection when
   /// an entry from `breaks` on is requested.
   private static ScriptedNode node(String id, long last, long breaks) throws Exception {
-    return ScriptedNode.start(
-        request -> {
-          if (!request.target().startsWith(LOG)) {
-            return status(id, "follower", 1, "9");
-          }
-          long from = Long.parseLong(request.target().substring(LOG.length()).split("&")[0]);
-          return from >= breaks ? new Reply.Close() : entries(from, Math.min(from + 1, last));
-        });
+    return ScriptedNode.start(request -> {
+      if (!request.target().startsWith(LOG)) {
+        return status(id, "follower", 1, "9");
+      }
+      long from = Long.parseLong(request.target().substring(LOG.length()).split("&")[0]);
+      return from >= breaks ? new Reply.Close() : entries(from, Math.min(from + 1, last));
+    });
   }
 
   private static Reply entries(long from, long to) {
     StringBuilder lines = new StringBuilder();
     LongStream.rangeClosed(from, to)
-        .forEach(
-            index ->
-                lines
-                    .append("{\"index\":")
-                    .append(index)
-                    .append(",\"term\":1,\"kind\":\"noop\"}\n"));
+        .forEach(index ->
+            lines.append("{\"index\":").append(index).append(",\"term\":1,\"kind\":\"noop\"}\n"));
     return new Reply.Json(200, lines.toString());
   }
 
@@ -81,11 +76,10 @@ class LogFeedTest {
   @Test
   void missingFirstEntryIsReportedAtOnce() throws Exception {
     try (ScriptedNode node =
-        ScriptedNode.start(
-            request ->
-                request.target().startsWith(LOG)
-                    ? error(404, "not-found")
-                    : status("1", "leader", 1, "1"))) {
+        ScriptedNode.start(request ->
+            request.target().startsWith(LOG)
+                ? error(404, "not-found")
+                : status("1", "leader", 1, "1"))) {
       LogFeed feed = client(Duration.ofMinutes(10), node).feed(null, node.endpoint(), 2);
       assertThatExceptionOfType(ClusterException.class)
           .isThrownBy(() -> feed.next(Duration.ZERO))

@@ -49,17 +49,16 @@ class OtherClusterTest {
     AtomicInteger searches = new AtomicInteger();
     List<String> clusters = new CopyOnWriteArrayList<>();
     try (ScriptedNode leader =
-        ScriptedNode.start(
-            request -> {
-              boolean search = request.target().equals("GET /v1/status");
-              int number = search ? searches.incrementAndGet() : searches.get();
-              String cluster = number == 2 || number == 3 ? "b" : "a";
-              if (search) {
-                return status(cluster, "leader", "\"1\"");
-              }
-              clusters.add(cluster);
-              return clusters.size() == 1 ? new Reply.Close() : done("OK");
-            })) {
+        ScriptedNode.start(request -> {
+          boolean search = request.target().equals("GET /v1/status");
+          int number = search ? searches.incrementAndGet() : searches.get();
+          String cluster = number == 2 || number == 3 ? "b" : "a";
+          if (search) {
+            return status(cluster, "leader", "\"1\"");
+          }
+          clusters.add(cluster);
+          return clusters.size() == 1 ? new Reply.Close() : done("OK");
+        })) {
       assertThat(client(TIMEOUT, leader.endpoint()).submit("put k v"))
           .isInstanceOf(Outcome.Done.class);
       assertThat(clusters).containsExactly("a", "a");

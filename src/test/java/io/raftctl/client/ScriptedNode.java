@@ -80,11 +80,10 @@ public final class ScriptedNode implements AutoCloseable {
 
   /// A leader with scripted answers to commands and reads.
   public static ScriptedNode leader(Function<Request, Reply> script) throws IOException {
-    return start(
-        request ->
-            request.target().equals("GET /v1/status")
-                ? status("1", "leader", 1, "1")
-                : script.apply(request));
+    return start(request ->
+        request.target().equals("GET /v1/status")
+            ? status("1", "leader", 1, "1")
+            : script.apply(request));
   }
 
   public static Reply status(String id, String role, long term, String leader) {

@@ -61,21 +61,20 @@ class SnapshotStreamTest {
     AtomicInteger checks = new AtomicInteger();
     CompletableFuture<Boolean> checked = new CompletableFuture<>();
     try (ScriptedNode node =
-            ScriptedNode.start(
-                request -> {
-                  if (!isForStatus(request)) {
-                    requested.complete(true);
-                    checked.join();
-                    return new Reply.Json(200, "a snapshot");
-                  }
-                  if (requested.isDone() && checks.incrementAndGet() == 1) {
-                    return new Reply.Silence();
-                  }
-                  if (requested.isDone()) {
-                    checked.complete(true);
-                  }
-                  return status("1", "leader", 1, "1");
-                });
+            ScriptedNode.start(request -> {
+              if (!isForStatus(request)) {
+                requested.complete(true);
+                checked.join();
+                return new Reply.Json(200, "a snapshot");
+              }
+              if (requested.isDone() && checks.incrementAndGet() == 1) {
+                return new Reply.Silence();
+              }
+              if (requested.isDone()) {
+                checked.complete(true);
+              }
+              return status("1", "leader", 1, "1");
+            });
         SnapshotStream snapshot = client(Duration.ofMinutes(10), node).snapshot()) {
       assertThat(snapshot.bytes()).hasContent("a snapshot");
       assertThat(node.requests()).filteredOn(request -> !isForStatus(request)).hasSize(1);

@@ -288,10 +288,9 @@ class LauncherEndToEndTest extends InstalledLauncher {
       String effective = etcd.with("RAFTCTL_JAVA_OPTS", "-XX:+PrintFlagsFinal").run().err();
       assertThat(Pattern.compile("-XX:(\\w+)=(\\d+) ").matcher(options).results())
           .isNotEmpty()
-          .allSatisfy(
-              option ->
-                  assertThat(effective)
-                      .containsPattern(" %s += %s\\b".formatted(option.group(1), option.group(2))));
+          .allSatisfy(option ->
+              assertThat(effective)
+                  .containsPattern(" %s += %s\\b".formatted(option.group(1), option.group(2))));
     }
 
     @Test

@@ -199,10 +199,8 @@ class MonitoringEndToEndTest {
     assertThat(log.substring(0, log.lastIndexOf('\n')).lines().map(Json::object))
         .allMatch(line -> line.getString("node").equals("m1"))
         .anyMatch(line -> line.getString("level").equals("info"))
-        .anyMatch(
-            line ->
-                line.getString("level").equals("debug")
-                    && line.getString("msg").contains("KV/Put"));
+        .anyMatch(line ->
+            line.getString("level").equals("debug") && line.getString("msg").contains("KV/Put"));
   }
 
   private void provokeAlerts(EtcdMembers members) throws Exception {

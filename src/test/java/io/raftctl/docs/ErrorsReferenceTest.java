@@ -17,23 +17,17 @@ class ErrorsReferenceTest {
   void pageListsAllCodesAndRefusals() throws IOException {
     List<String> codes =
         Stream.of(ErrorCode.values())
-            .map(
-                it ->
-                    row(
-                        "`" + it.text() + "`",
-                        it.httpStatus(),
-                        it.grpcStatus(),
-                        it.exitCode().code()))
+            .map(it ->
+                row("`" + it.text() + "`", it.httpStatus(), it.grpcStatus(), it.exitCode().code()))
             .toList();
     List<String> refusals =
         Stream.of(EtcdError.values())
-            .map(
-                it ->
-                    row(
-                        it.text(),
-                        it.status(),
-                        "`" + it.problem().code().text() + "`",
-                        "`" + it.word() + "`"))
+            .map(it ->
+                row(
+                    it.text(),
+                    it.status(),
+                    "`" + it.problem().code().text() + "`",
+                    "`" + it.word() + "`"))
             .toList();
 
     List<String> negatives =

@@ -64,10 +64,8 @@ class ReadmeEndToEndTest {
       return files
           .filter(file -> !file.endsWith(WITHOUT_SESSION))
           .map(file -> BASE.relativize(file).toString())
-          .filter(
-              name ->
-                  name.matches("docs/(learn|use|operate|test)/.*\\.md")
-                      && !name.endsWith("tour.md"))
+          .filter(name ->
+              name.matches("docs/(learn|use|operate|test)/.*\\.md") && !name.endsWith("tour.md"))
           .filter(selected.asPredicate())
           .sorted()
           .toList();

@@ -51,17 +51,16 @@ public final class Inputs {
         Thread.ofPlatform()
             .name("fuzz")
             .daemon()
-            .start(
-                () -> {
-                  try {
-                    for (long i = 0; i < count; i++) {
-                      seed.set(FIRST_SEED + i);
-                      within(bytesMax, () -> attempt.on(new SplittableRandom(seed.get())));
-                    }
-                  } catch (Throwable e) {
-                    failure.set(e);
-                  }
-                });
+            .start(() -> {
+              try {
+                for (long i = 0; i < count; i++) {
+                  seed.set(FIRST_SEED + i);
+                  within(bytesMax, () -> attempt.on(new SplittableRandom(seed.get())));
+                }
+              } catch (Throwable e) {
+                failure.set(e);
+              }
+            });
     awaitEnd(thread, seed);
     if (failure.get() != null) {
       throw new AssertionError(

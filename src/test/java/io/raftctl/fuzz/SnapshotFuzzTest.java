@@ -95,18 +95,16 @@ class SnapshotFuzzTest {
   }
 
   private static byte[] written(byte[] members, byte[] state, byte[] sessions) throws IOException {
-    return bytes(
-        out -> {
-          SnapshotWriter writer =
-              new SnapshotWriter(out, new SnapshotHeader(LAST, "test", members));
-          try (OutputStream section = writer.section(SnapshotFormat.STATE)) {
-            section.write(state);
-          }
-          try (OutputStream section = writer.section(SnapshotFormat.SESSIONS)) {
-            section.write(sessions);
-          }
-          writer.finish();
-        });
+    return bytes(out -> {
+      SnapshotWriter writer = new SnapshotWriter(out, new SnapshotHeader(LAST, "test", members));
+      try (OutputStream section = writer.section(SnapshotFormat.STATE)) {
+        section.write(state);
+      }
+      try (OutputStream section = writer.section(SnapshotFormat.SESSIONS)) {
+        section.write(sessions);
+      }
+      writer.finish();
+    });
   }
 
   /// The snapshot with a changed header and the correct checksum of this header.

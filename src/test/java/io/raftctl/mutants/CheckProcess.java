@@ -108,14 +108,13 @@ final class CheckProcess {
     private String nameOf(TestIdentifier test) {
       String place =
           test.getSource()
-              .map(
-                  source ->
-                      switch (source) {
-                        case MethodSource method ->
-                            simple(method.getClassName()) + "." + method.getMethodName();
-                        case ClassSource type -> simple(type.getClassName());
-                        default -> source.toString();
-                      })
+              .map(source ->
+                  switch (source) {
+                    case MethodSource method ->
+                        simple(method.getClassName()) + "." + method.getMethodName();
+                    case ClassSource type -> simple(type.getClassName());
+                    default -> source.toString();
+                  })
               .orElse(test.getUniqueId());
       boolean isNamed = place.endsWith("." + test.getDisplayName().replace("()", ""));
       return isNamed || !test.isTest() ? place : place + " " + test.getDisplayName();

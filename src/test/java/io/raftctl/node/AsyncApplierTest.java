@@ -329,11 +329,10 @@ class AsyncApplierTest {
       log.write(new HardState(1, null), List.of(incr(1)));
       AsyncApplier applier = applier(log, 0);
       List<AppliedState> states = new ArrayList<>();
-      applier.state(
-          _ -> {
-            applier.apply(List.of(incr(1)));
-            applier.state(states::add);
-          });
+      applier.state(_ -> {
+        applier.apply(List.of(incr(1)));
+        applier.state(states::add);
+      });
       work(applier);
       assertThat(states).extracting(AppliedState::last).containsExactly(new EntryId(1, 1));
     }

@@ -229,12 +229,11 @@ class RaftPaperTest {
       CoreCluster cluster =
           CoreCluster.ofLogs("1 4 4 4 4 6 6 6 6", "1 4 4 4 4 6 6 6 6", "1 2 2 2 3 3 3 3 5 5 5 5");
       TreeSet<EntryId> asked = new TreeSet<>();
-      cluster.observe(
-          message -> {
-            if (message instanceof AppendRejected rejection) {
-              asked.add(rejection.previous());
-            }
-          });
+      cluster.observe(message -> {
+        if (message instanceof AppendRejected rejection) {
+          asked.add(rejection.previous());
+        }
+      });
       cluster.timeout(1);
       cluster.deliverAll();
       assertThat(cluster.node(3).log()).isEqualTo("1 4 4 4 4 6 6 6 6 7");

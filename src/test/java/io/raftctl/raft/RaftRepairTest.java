@@ -305,10 +305,9 @@ class RaftRepairTest {
       cluster.timeout(1);
       letPassWithoutRepair(cluster, 20);
       int[] sent = new int[1];
-      cluster.observe(
-          message ->
-              sent[0] +=
-                  message instanceof Message.AppendEntries && message.to().equals(id(2)) ? 1 : 0);
+      cluster.observe(message ->
+          sent[0] +=
+              message instanceof Message.AppendEntries && message.to().equals(id(2)) ? 1 : 0);
       for (int command = 0; command < 20; command++) {
         cluster.propose(1, "c" + command);
         letPassWithoutRepair(cluster, 1);

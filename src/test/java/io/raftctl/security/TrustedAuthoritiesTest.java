@@ -128,14 +128,13 @@ class TrustedAuthoritiesTest {
                     .getSocketFactory()
                     .createSocket("127.0.0.1", server.getLocalPort())) {
       CompletableFuture<Void> served =
-          CompletableFuture.runAsync(
-              () -> {
-                try (SSLSocket accepted = (SSLSocket) server.accept()) {
-                  accepted.startHandshake();
-                } catch (IOException refused) {
-                  // The client ends the handshake.
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try (SSLSocket accepted = (SSLSocket) server.accept()) {
+              accepted.startHandshake();
+            } catch (IOException refused) {
+              // The client ends the handshake.
+            }
+          });
       SSLParameters parameters = client.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       client.setSSLParameters(parameters);

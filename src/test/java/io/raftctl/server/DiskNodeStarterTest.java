@@ -250,10 +250,9 @@ class DiskNodeStarterTest {
 
   private boolean isReported(String role, boolean inTheLog, boolean committed) {
     return statuses.stream()
-        .anyMatch(
-            it ->
-                it.role().text().equals(role)
-                    && it.members().contains(TWO) == inTheLog
-                    && it.committedMembers().contains(TWO) == committed);
+        .anyMatch(it ->
+            it.role().text().equals(role)
+                && it.members().contains(TWO) == inTheLog
+                && it.committedMembers().contains(TWO) == committed);
   }
 }

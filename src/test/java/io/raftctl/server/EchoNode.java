@@ -155,11 +155,10 @@ public final class EchoNode extends Node implements AutoCloseable {
       }
       case NodeRequest.Confirm() -> {
         Answer wanted = answer;
-        thread.execute(
-            () -> {
-              beforeState.run();
-              done.accept(wanted != null ? wanted : new Answer.Done(last, Reply.ok("")));
-            });
+        thread.execute(() -> {
+          beforeState.run();
+          done.accept(wanted != null ? wanted : new Answer.Done(last, Reply.ok("")));
+        });
       }
     }
   }

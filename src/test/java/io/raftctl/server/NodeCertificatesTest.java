@@ -139,11 +139,10 @@ class NodeCertificatesTest {
   void certificateForServersOnlyIsNoClient() throws Exception {
     TlsIdentity client = only("serverAuth");
     try (TestServer server = new TestServer(settings(node(100), TlsVersion.TLS_1_2))) {
-      assertThatThrownBy(
-              () ->
-                  SingleRequest.open(
-                          server.address().toString(), ClientCredentials.of(client), "/v1/status")
-                      .getResponseCode())
+      assertThatThrownBy(() ->
+              SingleRequest.open(
+                      server.address().toString(), ClientCredentials.of(client), "/v1/status")
+                  .getResponseCode())
           .isInstanceOf(IOException.class);
       awaitLine(server, "lacks clientAuth");
       assertThat(TlsFailure.ownCertificate(client)).contains("lacks clientAuth");

@@ -196,10 +196,9 @@ class NodeServerTest {
 
   @Test
   void unresolvableNameIsReported() {
-    assertThatThrownBy(
-            () ->
-                TestNodes.start(
-                    settings(new Address("no-such-host.invalid", 0), anyPort(), null), _ -> {}))
+    assertThatThrownBy(() ->
+            TestNodes.start(
+                settings(new Address("no-such-host.invalid", 0), anyPort(), null), _ -> {}))
         .isInstanceOf(ClusterException.class)
         .hasMessageContaining("cannot listen on no-such-host.invalid:0");
   }
@@ -370,16 +369,15 @@ class NodeServerTest {
     EchoNode node = new EchoNode(new NodeId("1"));
     Path vanishing = Files.createDirectory(folder.resolve("vanishing"));
     Path ready = vanishing.resolve("ready");
-    assertThatThrownBy(
-            () ->
-                TestNodes.start(
-                    settings(listen, anyPort(), ready),
-                    node,
-                    (transport, listener, taken) -> {
-                      taken.accept(node::close);
-                      assertThat(vanishing.toFile().delete()).isTrue();
-                    },
-                    _ -> {}))
+    assertThatThrownBy(() ->
+            TestNodes.start(
+                settings(listen, anyPort(), ready),
+                node,
+                (transport, listener, taken) -> {
+                  taken.accept(node::close);
+                  assertThat(vanishing.toFile().delete()).isTrue();
+                },
+                _ -> {}))
         .asInstanceOf(InstanceOfAssertFactories.type(ClusterException.class))
         .extracting(refusal -> refusal.problem().line())
         .isEqualTo(

@@ -113,10 +113,9 @@ class OperatorLogTest {
   @Test
   void requestOfANodeIsNoAct() throws Exception {
     try (TestServer server = serverFor("1")) {
-      assertThatThrownBy(
-              () ->
-                  AdminGrpc.newBlockingStub(server.channel())
-                      .changeMembers(ChangeMembersRequest.getDefaultInstance()))
+      assertThatThrownBy(() ->
+              AdminGrpc.newBlockingStub(server.channel())
+                  .changeMembers(ChangeMembersRequest.getDefaultInstance()))
           .hasMessageContaining("node 1 belongs to cluster 'test'");
       assertThat(server.log).singleElement().asString().startsWith("denied ");
     }

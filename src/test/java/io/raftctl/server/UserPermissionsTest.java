@@ -120,9 +120,8 @@ class UserPermissionsTest {
       String body =
           BYTES
               .matcher(json)
-              .replaceAll(
-                  it ->
-                      "'" + Base64.getEncoder().encodeToString(it.group(1).getBytes(UTF_8)) + "'");
+              .replaceAll(it ->
+                  "'" + Base64.getEncoder().encodeToString(it.group(1).getBytes(UTF_8)) + "'");
       request.POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
     }
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -70,13 +70,12 @@ final class DataDirectoryTest {
             new byte[] {1, 2, 3},
             "the file belongs to another node or cluster",
             other.contents("identity"));
-    attempts.forEach(
-        (refusal, attempt) -> {
-          disk.rot("identity.tmp", attempt);
-          List<String> before = disk.contents();
-          assertRefused("prod", "1").hasMessageContaining(refusal);
-          assertThat(disk.contents()).isEqualTo(before);
-        });
+    attempts.forEach((refusal, attempt) -> {
+      disk.rot("identity.tmp", attempt);
+      List<String> before = disk.contents();
+      assertRefused("prod", "1").hasMessageContaining(refusal);
+      assertThat(disk.contents()).isEqualTo(before);
+    });
     disk.rot("identity.tmp", identity); // The first start was interrupted right before its end.
     open("prod", "1").close();
   }

@@ -68,13 +68,12 @@ final class FileDiskTest {
         CyclicBarrier start = new CyclicBarrier(2);
         List<Callable<Boolean>> nodes = new ArrayList<>();
         for (String id : List.of("1", "2")) {
-          nodes.add(
-              () -> {
-                start.await();
-                try (FileDisk disk = FileDisk.open(parent.resolve(id))) {
-                  return disk.list().isEmpty();
-                }
-              });
+          nodes.add(() -> {
+            start.await();
+            try (FileDisk disk = FileDisk.open(parent.resolve(id))) {
+              return disk.list().isEmpty();
+            }
+          });
         }
         for (Future<Boolean> opened : threads.invokeAll(nodes)) {
           assertThat(opened.get()).isTrue();

@@ -99,14 +99,13 @@ final class HardStateFileTest {
     HardStateFile file = HardStateFile.open(disk, OWNER);
     disk.crashAfter(operation);
     assertThat(
-            StoreOperations.crashes(
-                () -> {
-                  try {
-                    file.store(state);
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                }))
+            StoreOperations.crashes(() -> {
+              try {
+                file.store(state);
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            }))
         .isTrue();
     byte[] written = disk.contents(HardStateFile.NAME);
     byte[] torn = written.clone();

@@ -125,10 +125,9 @@ class WindowsEndToEndTest {
     try (Stream<Path> keys = Files.find(folder, 3, (file, _) -> file.toString().endsWith(".key"))) {
       assertThat(keys)
           .isNotEmpty()
-          .allSatisfy(
-              key ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
-                      .endsWith("---"));
+          .allSatisfy(key ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+                  .endsWith("---"));
     }
   }
 }

@@ -27,28 +27,26 @@ public final class CuttableLink implements AutoCloseable {
     this.connectDelay = connectDelay;
     listener =
         new ServerSocket(Address.parse(address).port(), 50, InetAddress.getLoopbackAddress());
-    Thread.startVirtualThread(
-        () -> {
-          while (!listener.isClosed()) {
-            connect(target);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      while (!listener.isClosed()) {
+        connect(target);
+      }
+    });
   }
 
   private void connect(int target) {
     try {
       Socket near = listener.accept();
-      Thread.startVirtualThread(
-          () -> {
-            LockSupport.parkNanos(connectDelay.toNanos());
-            try (near;
-                Socket far = new Socket(InetAddress.getLoopbackAddress(), target)) {
-              Thread.startVirtualThread(() -> copy(far, near));
-              copy(near, far);
-            } catch (IOException e) {
-              // The target is down, and the client sees the end of its connection.
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        LockSupport.parkNanos(connectDelay.toNanos());
+        try (near;
+            Socket far = new Socket(InetAddress.getLoopbackAddress(), target)) {
+          Thread.startVirtualThread(() -> copy(far, near));
+          copy(near, far);
+        } catch (IOException e) {
+          // The target is down, and the client sees the end of its connection.
+        }
+      });
     } catch (IOException e) {
       // The link is closed.
     }

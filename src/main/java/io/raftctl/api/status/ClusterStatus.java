@@ -58,12 +58,11 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
     long committed = seen.answers().stream().mapToLong(NodeReport::commitIndex).max().orElse(0);
     long termMax = seen.answers().stream().mapToLong(NodeReport::term).max().orElse(0);
     List<Row> rows = new ArrayList<>();
-    addresses.forEach(
-        (id, address) -> {
-          NodeReport report = seen.node(id).orElse(null);
-          long lag = report == null ? 0 : Math.max(0, committed - report.appliedIndex());
-          rows.add(new Row(id, address, report, lag));
-        });
+    addresses.forEach((id, address) -> {
+      NodeReport report = seen.node(id).orElse(null);
+      long lag = report == null ? 0 : Math.max(0, committed - report.appliedIndex());
+      rows.add(new Row(id, address, report, lag));
+    });
     return seen.leader()
         .map(leader -> new ClusterStatus(cluster, leader.id(), leader.term(), rows))
         .orElse(new ClusterStatus(cluster, null, termMax, rows));

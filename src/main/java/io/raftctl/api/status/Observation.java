@@ -68,10 +68,8 @@ public record Observation(
     return answers.stream()
         .map(NodeReport::id)
         .filter(id -> voters.contains(id))
-        .anyMatch(
-            id ->
-                isMajority(
-                    answers.stream().map(NodeReport::id).filter(other -> connected(id, other))));
+        .anyMatch(id ->
+            isMajority(answers.stream().map(NodeReport::id).filter(other -> connected(id, other))));
   }
 
   /// Whether there is a leader, and all nodes that answer, `running` among them, have applied its
@@ -90,11 +88,10 @@ public record Observation(
     return leader.isPresent()
         && nodes.stream()
             .map(this::node)
-            .allMatch(
-                it ->
-                    it.isPresent()
-                        && it.get().term() == leader.get().term()
-                        && it.get().appliedIndex() >= index);
+            .allMatch(it ->
+                it.isPresent()
+                    && it.get().term() == leader.get().term()
+                    && it.get().appliedIndex() >= index);
   }
 
   private static boolean agrees(NodeReport node, NodeReport leader) {

@@ -127,16 +127,15 @@ final class EtcdFlags {
   /// @throws ClusterException if a flag is refused
   FlagValues values(Map<String, String> env, Path directory, Consumer<String> log) {
     Map<String, FlagValues.Setting> settings = new TreeMap<>();
-    options.forEach(
-        (flag, option) -> {
-          String ofVariable = env.getOrDefault(variable(flag), "");
-          String given = option.getValue();
-          if (given != null) {
-            settings.put(flag, new FlagValues.Setting("--" + flag, given));
-          } else if (!ofVariable.isEmpty() && !flag.equals("version")) {
-            settings.put(flag, new FlagValues.Setting(variable(flag), ofVariable));
-          }
-        });
+    options.forEach((flag, option) -> {
+      String ofVariable = env.getOrDefault(variable(flag), "");
+      String given = option.getValue();
+      if (given != null) {
+        settings.put(flag, new FlagValues.Setting("--" + flag, given));
+      } else if (!ofVariable.isEmpty() && !flag.equals("version")) {
+        settings.put(flag, new FlagValues.Setting(variable(flag), ofVariable));
+      }
+    });
     FlagValues values = new FlagValues(settings, log);
     String file = values.text("config-file", "");
     if (!file.isEmpty()) {

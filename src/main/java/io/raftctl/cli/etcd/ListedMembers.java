@@ -98,9 +98,8 @@ record ListedMembers(String name, SortedMap<String, List<EtcdUrl>> byName) {
 
   SortedMap<NodeId, Address> peers() {
     SortedMap<NodeId, Address> peers = new TreeMap<>();
-    byName.forEach(
-        (member, urls) ->
-            peers.put(new NodeId(MemberStart.legalName(member)), urls.getFirst().address()));
+    byName.forEach((member, urls) ->
+        peers.put(new NodeId(MemberStart.legalName(member)), urls.getFirst().address()));
     return peers;
   }
 

@@ -50,11 +50,10 @@ final class TlsFlags {
     TlsProtocols protocols = isTls ? protocols() : TlsProtocols.from(lowest());
     TlsIdentity identity = isTls ? ofClients(urls) : null;
     return urls.stream()
-        .map(
-            url ->
-                url.isTls()
-                    ? new Listener(url.address(), identity, needsCertificate, protocols)
-                    : new Listener(url.address(), null, false))
+        .map(url ->
+            url.isTls()
+                ? new Listener(url.address(), identity, needsCertificate, protocols)
+                : new Listener(url.address(), null, false))
         .toList();
   }
 

@@ -85,11 +85,10 @@ final class LocalClusterOption {
       Endpoints endpoints, List<ClusterDescription> clusters) {
     return clusters.stream()
         .filter(ClusterDescription::running)
-        .filter(
-            it ->
-                it.nodes().stream()
-                    .map(node -> Address.parseEndpoint(node.address()))
-                    .anyMatch(node -> endpoints.all().stream().anyMatch(node::isSameAs)))
+        .filter(it ->
+            it.nodes().stream()
+                .map(node -> Address.parseEndpoint(node.address()))
+                .anyMatch(node -> endpoints.all().stream().anyMatch(node::isSameAs)))
         .toList();
   }
 

@@ -139,9 +139,8 @@ final class LogDiff {
   /// Whether two of these entries have the same index and term, but differ.
   private static boolean isImpossible(List<LogEntry> held) {
     return held.stream()
-        .anyMatch(
-            one ->
-                held.stream().anyMatch(other -> one.term() == other.term() && !same(one, other)));
+        .anyMatch(one ->
+            held.stream().anyMatch(other -> one.term() == other.term() && !same(one, other)));
   }
 
   private void print(long first, long sameUpTo, long last, @Nullable Difference difference) {

@@ -107,10 +107,9 @@ public final class TokenCommand extends Subcommand {
         now.tokens().stream()
             .filter(it -> hash.startsWith(it.id()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    ClusterException.unavailable(
-                        "the token was revoked at once", "create another one"));
+            .orElseThrow(() ->
+                ClusterException.unavailable(
+                    "the token was revoked at once", "create another one"));
     JsonObject json = created.json();
     json.put("token", token);
     report.print(token, json);

@@ -64,14 +64,13 @@ public final class EventRecording implements EventSink, KeptEvents {
     source = cluster;
     return Thread.ofVirtual()
         .name("recording")
-        .start(
-            () -> {
-              try {
-                cluster.record(this);
-              } catch (IOException e) {
-                throw new IllegalStateException("cannot read a recorded event", e);
-              }
-            });
+        .start(() -> {
+          try {
+            cluster.record(this);
+          } catch (IOException e) {
+            throw new IllegalStateException("cannot read a recorded event", e);
+          }
+        });
   }
 
   @Override

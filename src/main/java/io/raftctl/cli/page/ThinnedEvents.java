@@ -46,10 +46,9 @@ final class ThinnedEvents {
   /// Adds the changes of all events that were left out since the last one that was kept.
   void addChanges(long atMicros) {
     missing = 0;
-    changes.forEach(
-        (node, state) ->
-            kept.add(
-                RecordedEvent.of(JsonData.of("at", atMicros).and("node", node).and("now", state))));
+    changes.forEach((node, state) ->
+        kept.add(
+            RecordedEvent.of(JsonData.of("at", atMicros).and("node", node).and("now", state))));
     changes.clear();
   }
 

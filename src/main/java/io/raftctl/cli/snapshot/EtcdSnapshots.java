@@ -66,14 +66,13 @@ final class EtcdSnapshots {
     KeySpace[] keys = {KeySpace.EMPTY};
     UserTable[] users = {UserTable.EMPTY};
     Snapshot read =
-        reader.sections(
-            (number, section) -> {
-              if (number == SnapshotFormat.STATE) {
-                keys[0] = KeySpaceFormat.read(values.copying(section));
-              } else if (number == SnapshotFormat.TOKENS) {
-                users[0] = AccessFormat.read(new DataInputStream(section)).users();
-              }
-            });
+        reader.sections((number, section) -> {
+          if (number == SnapshotFormat.STATE) {
+            keys[0] = KeySpaceFormat.read(values.copying(section));
+          } else if (number == SnapshotFormat.TOKENS) {
+            users[0] = AccessFormat.read(new DataInputStream(section)).users();
+          }
+        });
     EtcdSnapshot converted = new EtcdSnapshot(keys[0].withRevisions(), users[0]);
     target.write(converted.writeDatabase(target));
     return new Snapshot(read.last(), converted.databaseBytes() + EtcdSnapshot.HASH_BYTES, 0);

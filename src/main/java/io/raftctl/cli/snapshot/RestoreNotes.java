@@ -36,17 +36,16 @@ public record RestoreNotes(RestoreOptions options, AccessTable access) {
     SessionMachine machine =
         new SessionMachine(new KeyValueStore(), new SessionTable(SessionLimits.DEFAULT));
     machine.replyRule((_, _) -> Reply.ok(""));
-    data.sections(
-        (number, section) -> {
-          SessionMachine.State now = machine.state();
-          SessionTable sessions =
-              number == SnapshotFormat.SESSIONS ? machine.readSessions(section) : now.sessions();
-          AccessTable tokens =
-              number == SnapshotFormat.TOKENS
-                  ? AccessFormat.read(new DataInputStream(section))
-                  : now.access();
-          machine.restore(new SessionMachine.State(now.machine(), sessions, tokens));
-        });
+    data.sections((number, section) -> {
+      SessionMachine.State now = machine.state();
+      SessionTable sessions =
+          number == SnapshotFormat.SESSIONS ? machine.readSessions(section) : now.sessions();
+      AccessTable tokens =
+          number == SnapshotFormat.TOKENS
+              ? AccessFormat.read(new DataInputStream(section))
+              : now.access();
+      machine.restore(new SessionMachine.State(now.machine(), sessions, tokens));
+    });
     data.entries(entry -> apply(entry, machine));
     return new RestoreNotes(options, machine.access());
   }

@@ -63,12 +63,11 @@ public final class SnapshotFiles {
   private void verify(SnapshotReader reader) throws IOException {
     List<KeyCensus.Count> counts = new ArrayList<>();
     Snapshot snapshot =
-        reader.sections(
-            (number, section) -> {
-              if (number == SnapshotFormat.STATE && !reader.isCheckpoint()) {
-                Optional.ofNullable(KeySpaceFormat.count(section)).ifPresent(counts::add);
-              }
-            });
+        reader.sections((number, section) -> {
+          if (number == SnapshotFormat.STATE && !reader.isCheckpoint()) {
+            Optional.ofNullable(KeySpaceFormat.count(section)).ifPresent(counts::add);
+          }
+        });
     String text =
         "%s is intact: cluster %s, %s"
             .formatted(reader.name(), reader.header().cluster(), text(snapshot));

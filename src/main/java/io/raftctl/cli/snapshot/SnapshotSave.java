@@ -102,15 +102,14 @@ final class SnapshotSave {
   /// @param scratch a directory for a temporary file
   private Snapshot copy(SnapshotStream stream, OutputStream target, Path scratch)
       throws IOException {
-    return InterruptibleRead.run(
-        () -> {
-          InputStream source = isForEtcd ? stream.bytes() : new Copying(stream.bytes(), target);
-          SnapshotReader reader = new SnapshotReader(source, "the stream");
-          Snapshot snapshot =
-              isForEtcd ? EtcdSnapshots.convert(reader, target, scratch) : reader.verify();
-          target.flush();
-          return snapshot;
-        });
+    return InterruptibleRead.run(() -> {
+      InputStream source = isForEtcd ? stream.bytes() : new Copying(stream.bytes(), target);
+      SnapshotReader reader = new SnapshotReader(source, "the stream");
+      Snapshot snapshot =
+          isForEtcd ? EtcdSnapshots.convert(reader, target, scratch) : reader.verify();
+      target.flush();
+      return snapshot;
+    });
   }
 
   /// Standard output, with an exception for each failure. The stream of the console hides them.

@@ -115,13 +115,12 @@ final class TxnText {
       found.add(
           new Request.Compare(keys, Request.Target.LEASE, relation, lease(json), Bytes.EMPTY));
     }
-    NUMBERS.forEach(
-        (field, target) -> {
-          if (json.has(field)) {
-            long number = number(json, field);
-            found.add(new Request.Compare(keys, target, relation, number, Bytes.EMPTY));
-          }
-        });
+    NUMBERS.forEach((field, target) -> {
+      if (json.has(field)) {
+        long number = number(json, field);
+        found.add(new Request.Compare(keys, target, relation, number, Bytes.EMPTY));
+      }
+    });
     if (found.size() != 1) {
       throw wrong(
           "a condition needs one of 'value', 'revision', 'createRevision', 'version' and 'lease'",

@@ -286,12 +286,11 @@ final class StreamSubmission {
     }
     code = answer.ok() ? code : ExitCode.NEGATIVE;
     done++;
-    warnings.forEach(
-        (warning, number) -> {
-          if (number == line.number) {
-            report.warn(WarningCode.AMBIGUOUS, "line " + number + ": " + warning);
-          }
-        });
+    warnings.forEach((warning, number) -> {
+      if (number == line.number) {
+        report.warn(WarningCode.AMBIGUOUS, "line " + number + ": " + warning);
+      }
+    });
   }
 
   private ExitCode leftOut() {

@@ -55,10 +55,9 @@ public record Wording(@Nullable Pattern verbs, @Nullable UnaryOperator<String> o
             ? general
             : COMMAND
                 .matcher(general)
-                .replaceAll(
-                    it ->
-                        Matcher.quoteReplacement(
-                            it.group() + options.apply(it.group(1) + it.group(2))));
+                .replaceAll(it ->
+                    Matcher.quoteReplacement(
+                        it.group() + options.apply(it.group(1) + it.group(2))));
     if (verbs == null) {
       return text;
     }

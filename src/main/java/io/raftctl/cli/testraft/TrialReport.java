@@ -218,11 +218,8 @@ final class TrialReport implements Trial.Listener {
     long first = finding.proof().isEmpty() ? 0 : finding.proof().getFirst().micros();
     long last = trial.findingMicros();
     return trial.network().logLines().reversed().stream()
-        .filter(
-            line ->
-                line.node().equals(finding.node())
-                    && line.micros() >= first
-                    && line.micros() <= last)
+        .filter(line ->
+            line.node().equals(finding.node()) && line.micros() >= first && line.micros() <= last)
         .limit(LOG_LINES_MAX)
         .toList()
         .reversed();

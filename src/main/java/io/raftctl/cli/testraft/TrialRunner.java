@@ -41,11 +41,10 @@ final class TrialRunner {
   private static final Comparator<Trial> WORST_FIRST =
       Comparator.comparing(Trial::verdict)
           .reversed()
-          .thenComparing(
-              trial ->
-                  Optional.ofNullable(trial.finding())
-                      .map(Finding::severity)
-                      .orElse(Finding.Severity.DEPARTS_FROM_THE_PAPER));
+          .thenComparing(trial ->
+              Optional.ofNullable(trial.finding())
+                  .map(Finding::severity)
+                  .orElse(Finding.Severity.DEPARTS_FROM_THE_PAPER));
 
   private final Setup setup;
   private final Selection selection;

@@ -50,13 +50,12 @@ final class TrialSeries {
   static String skipReason(Trial trial, Trial.Stage stage) {
     return stage
         .missing(trial.network()::has)
-        .map(
-            feature ->
-                switch (feature) {
-                  case WRITES -> "it needs --call";
-                  case RESTARTS -> "it needs --durable";
-                  default -> "it needs --lab";
-                })
+        .map(feature ->
+            switch (feature) {
+              case WRITES -> "it needs --call";
+              case RESTARTS -> "it needs --durable";
+              default -> "it needs --lab";
+            })
         .orElse("Snapshot does not lead to a saved snapshot or a shorter log");
   }
 

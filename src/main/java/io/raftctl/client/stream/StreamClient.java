@@ -179,12 +179,11 @@ public final class StreamClient implements AutoCloseable {
           () -> {
             LeaderSearch.Result result = cluster.searchLeader(id, cluster.deadline());
             var _ =
-                onLoop(
-                    () ->
-                        done.accept(
-                            result instanceof LeaderSearch.NotFound(Problem problem)
-                                ? new LeaderSearch.NotFound(explained(problem))
-                                : result));
+                onLoop(() ->
+                    done.accept(
+                        result instanceof LeaderSearch.NotFound(Problem problem)
+                            ? new LeaderSearch.NotFound(explained(problem))
+                            : result));
           };
       Thread.ofPlatform().daemon().name("leader search").start(search);
     }

@@ -203,11 +203,10 @@ final class StreamConnection implements StreamSender.Connection {
 
     @Override
     public void onNext(OutcomeBatch outcomes) {
-      onLoop(
-          () -> {
-            outcomes.getOutcomesList().forEach(StreamConnection.this::take);
-            sender.onAnswers();
-          });
+      onLoop(() -> {
+        outcomes.getOutcomesList().forEach(StreamConnection.this::take);
+        sender.onAnswers();
+      });
     }
 
     @Override

@@ -41,25 +41,23 @@ final class ClusterClaim {
   /// @param portsFrom the first port to try if the plan names none; negative to prefer the old
   ///   ports
   ClusterDescription take(int portsFrom) {
-    return registry.locked(
-        () -> {
-          List<ClusterDescription> others = registry.list();
-          Optional<ClusterDescription> before = plan.directory().read();
-          List<ClusterDescription> inDirectory =
-              new ArrayList<>(RunningCluster.in(plan.directory()));
-          before.ifPresent(inDirectory::add);
-          // A second attempt must not be refused because of the first one.
-          if (portsFrom < 0) {
-            refuseIfRunning(inDirectory, others);
-            replaced = before;
-            nodesWithData = plan.directory().ids();
-          }
-          awaitEndOfLeftovers(inDirectory);
-          ClusterDescription description = describe(before, places(before, others, portsFrom));
-          plan.directory().write(description);
-          registry.add(description.name(), description.directory());
-          return description;
-        });
+    return registry.locked(() -> {
+      List<ClusterDescription> others = registry.list();
+      Optional<ClusterDescription> before = plan.directory().read();
+      List<ClusterDescription> inDirectory = new ArrayList<>(RunningCluster.in(plan.directory()));
+      before.ifPresent(inDirectory::add);
+      // A second attempt must not be refused because of the first one.
+      if (portsFrom < 0) {
+        refuseIfRunning(inDirectory, others);
+        replaced = before;
+        nodesWithData = plan.directory().ids();
+      }
+      awaitEndOfLeftovers(inDirectory);
+      ClusterDescription description = describe(before, places(before, others, portsFrom));
+      plan.directory().write(description);
+      registry.add(description.name(), description.directory());
+      return description;
+    });
   }
 
   /// Undoes the changes of a refused start, so that the corrected command starts anew.

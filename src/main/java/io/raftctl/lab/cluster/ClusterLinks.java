@@ -232,12 +232,11 @@ public final class ClusterLinks {
         if (node.process == null) {
           send(node, request);
         } else {
-          node.process.request(
-              () -> {
-                if (end == null || !end.isOver()) { // A pause may outlast the fault.
-                  send(node, request);
-                }
-              });
+          node.process.request(() -> {
+            if (end == null || !end.isOver()) { // A pause may outlast the fault.
+              send(node, request);
+            }
+          });
         }
       } catch (ClusterException e) {
         throw begun

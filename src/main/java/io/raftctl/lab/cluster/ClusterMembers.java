@@ -77,15 +77,14 @@ public final class ClusterMembers {
   private NodeProcess reservePlace(@Nullable String wanted) {
     Members members = requireMembers();
     String id = wanted == null ? nextId(members) : requireFree(wanted, members);
-    return listed.enlist(
-        clusters -> {
-          ClusterDescription now = cluster.description();
-          Ports block = new Ports(now.basePort().orElseThrow(), Ports.BLOCK);
-          IntPredicate isTaken =
-              port -> Ports.reserved(port, clusters, now.directory()) || isOfMember(port, members);
-          int place = block.freePlace(Integer.parseInt(id) - 1, now.nodes(), isTaken);
-          return NodeDescription.in(directory, id, block, place);
-        });
+    return listed.enlist(clusters -> {
+      ClusterDescription now = cluster.description();
+      Ports block = new Ports(now.basePort().orElseThrow(), Ports.BLOCK);
+      IntPredicate isTaken =
+          port -> Ports.reserved(port, clusters, now.directory()) || isOfMember(port, members);
+      int place = block.freePlace(Integer.parseInt(id) - 1, now.nodes(), isTaken);
+      return NodeDescription.in(directory, id, block, place);
+    });
   }
 
   private void requirePossible(@Nullable String id) {

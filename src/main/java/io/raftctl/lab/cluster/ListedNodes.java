@@ -63,14 +63,13 @@ final class ListedNodes {
   /// Starts the process of a node. Returns false if it has one.
   boolean start(NodeProcess node) {
     AtomicBoolean started = new AtomicBoolean();
-    change(
-        now -> {
-          if (node.state() == NodeProcess.State.DOWN) {
-            node.start(now);
-            started.set(true);
-          }
-          return withProcesses(now);
-        });
+    change(now -> {
+      if (node.state() == NodeProcess.State.DOWN) {
+        node.start(now);
+        started.set(true);
+      }
+      return withProcesses(now);
+    });
     return started.get();
   }
 
@@ -99,12 +98,11 @@ final class ListedNodes {
   /// @param place finds the ports, given all clusters
   NodeProcess enlist(Function<List<ClusterDescription>, NodeDescription> place) {
     NodeDescription added =
-        registry.locked(
-            () -> {
-              NodeDescription newNode = place.apply(registry.list());
-              change(saved -> saved.withFounders().with(newNode));
-              return newNode;
-            });
+        registry.locked(() -> {
+          NodeDescription newNode = place.apply(registry.list());
+          change(saved -> saved.withFounders().with(newNode));
+          return newNode;
+        });
     return node(added.id()).orElseThrow(LocalCluster::isEnding);
   }
 

@@ -339,20 +339,19 @@ public final class NodeProcess {
       return false;
     }
     AtomicBoolean mayHaveJumped = new AtomicBoolean();
-    request(
-        () -> {
-          // A delayed request that fails is sent again. The clock would jump a second time if only
-          // the answer was lost.
-          if (mayHaveJumped.get()) {
-            return;
-          }
-          try {
-            machine().jumpClock(by);
-          } catch (ClusterException e) {
-            mayHaveJumped.set(e.is(ErrorCode.INDETERMINATE));
-            throw e;
-          }
-        });
+    request(() -> {
+      // A delayed request that fails is sent again. The clock would jump a second time if only
+      // the answer was lost.
+      if (mayHaveJumped.get()) {
+        return;
+      }
+      try {
+        machine().jumpClock(by);
+      } catch (ClusterException e) {
+        mayHaveJumped.set(e.is(ErrorCode.INDETERMINATE));
+        throw e;
+      }
+    });
     return true;
   }
 
@@ -454,13 +453,12 @@ public final class NodeProcess {
   private void watch(Running started) {
     running = started;
     var _ =
-        started.exit.thenAccept(
-            code -> {
-              started.releaseGuard();
-              if (!started.endExpected) {
-                cluster.onUnexpectedEnd(this, code);
-              }
-            });
+        started.exit.thenAccept(code -> {
+          started.releaseGuard();
+          if (!started.endExpected) {
+            cluster.onUnexpectedEnd(this, code);
+          }
+        });
   }
 
   /// Returns false after the timeout. An interrupt does not end the wait, because the next step may

@@ -68,11 +68,10 @@ public final class DataPage {
   private static String constants(List<String> parts) {
     return parts.stream()
         .filter(part -> part.endsWith(".json"))
-        .map(
-            part -> {
-              String name = part.substring(part.lastIndexOf('/') + 1, part.lastIndexOf('.'));
-              return "\nconst %s = %s;\n".formatted(name.toUpperCase(Locale.ROOT), resource(part));
-            })
+        .map(part -> {
+          String name = part.substring(part.lastIndexOf('/') + 1, part.lastIndexOf('.'));
+          return "\nconst %s = %s;\n".formatted(name.toUpperCase(Locale.ROOT), resource(part));
+        })
         .collect(Collectors.joining());
   }
 

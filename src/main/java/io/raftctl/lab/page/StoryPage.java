@@ -51,9 +51,8 @@ public final class StoryPage {
   ///   quoting
   public static String index(SequencedMap<String, String> titles) {
     StringJoiner items = new StringJoiner("\n");
-    titles.forEach(
-        (file, title) ->
-            items.add("<li><a href=\"%s\">%s</a></li>".formatted(file, DataPage.escaped(title))));
+    titles.forEach((file, title) ->
+        items.add("<li><a href=\"%s\">%s</a></li>".formatted(file, DataPage.escaped(title))));
     return DataPage.plain(
         DataPage.resource("lesson/index.html").replace("@LESSONS@", items.toString()));
   }

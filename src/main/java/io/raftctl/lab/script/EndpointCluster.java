@@ -109,10 +109,9 @@ public final class EndpointCluster implements Cluster {
         .node(id)
         .map(ClusterStatus.Row::address)
         .filter(addresses()::contains)
-        .orElseThrow(
-            () ->
-                ClusterException.unavailable(
-                    "node " + id + " has no address that this host can use", ""));
+        .orElseThrow(() ->
+            ClusterException.unavailable(
+                "node " + id + " has no address that this host can use", ""));
   }
 
   private AdminClient admin() {

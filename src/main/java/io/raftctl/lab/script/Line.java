@@ -91,9 +91,8 @@ public final class Line {
   /// Takes `--for TIME` out of the words of a fault, if it is there.
   void takeTime() {
     List<String> rest = new ArrayList<>();
-    words.forEach(
-        word ->
-            rest.addAll(word.startsWith("--for=") ? List.of(word.split("=", 2)) : List.of(word)));
+    words.forEach(word ->
+        rest.addAll(word.startsWith("--for=") ? List.of(word.split("=", 2)) : List.of(word)));
     int option = rest.indexOf("--for");
     if (option < 0) {
       return;

@@ -272,14 +272,12 @@ public final class ProcessCluster implements Cluster {
 
   @Override
   public void onUnexpectedEnd(Consumer<String> listener) {
-    local.onUnexpectedEndOfNode(
-        (node, code) -> {
-          String how = code.isPresent() ? " (exit code " + code.getAsInt() + ")" : "";
-          listener.accept(
-              has(node.id())
-                  ? "node %s ended unexpectedly%s; its log is %s"
-                      .formatted(node.id(), how, node.log())
-                  : "node " + node.id() + " was removed from the cluster and has ended");
-        });
+    local.onUnexpectedEndOfNode((node, code) -> {
+      String how = code.isPresent() ? " (exit code " + code.getAsInt() + ")" : "";
+      listener.accept(
+          has(node.id())
+              ? "node %s ended unexpectedly%s; its log is %s".formatted(node.id(), how, node.log())
+              : "node " + node.id() + " was removed from the cluster and has ended");
+    });
   }
 }

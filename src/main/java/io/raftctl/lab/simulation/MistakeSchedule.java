@@ -20,11 +20,10 @@ final class MistakeSchedule {
   }
 
   void start() {
-    later(
-        () -> {
-          injectNext();
-          start();
-        });
+    later(() -> {
+      injectNext();
+      start();
+    });
   }
 
   private void later(Runnable action) {

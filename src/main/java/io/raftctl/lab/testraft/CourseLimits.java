@@ -72,17 +72,16 @@ final class CourseLimits {
     network
         .lab()
         .states()
-        .forEach(
-            (node, state) -> {
-              if (!state.equals(new LabControl.State(term, node.equals(leader)))) {
-                throw new Finding(
-                        Requirement.LAB_CONTRACT,
-                        node,
-                        "%s's GetState returned (%d, %b) while %s led term %d"
-                            .formatted(node, state.term(), state.isLeader(), leader, term))
-                    .with(network.last(APPEND.and(MessageMatcher.at(node))).stream().toList());
-              }
-            });
+        .forEach((node, state) -> {
+          if (!state.equals(new LabControl.State(term, node.equals(leader)))) {
+            throw new Finding(
+                    Requirement.LAB_CONTRACT,
+                    node,
+                    "%s's GetState returned (%d, %b) while %s led term %d"
+                        .formatted(node, state.term(), state.isLeader(), leader, term))
+                .with(network.last(APPEND.and(MessageMatcher.at(node))).stream().toList());
+          }
+        });
   }
 
   /// Counts the heartbeats while one follower does not answer.
@@ -136,11 +135,10 @@ final class CourseLimits {
           schedule.follower(), count, BURST_COMMANDS, BURST_REQUESTS_MAX);
     }
     network.steps().stream()
-        .flatMap(
-            step ->
-                step instanceof Step.Applied applied && applied.index() == 1
-                    ? Stream.of(applied)
-                    : Stream.empty())
+        .flatMap(step ->
+            step instanceof Step.Applied applied && applied.index() == 1
+                ? Stream.of(applied)
+                : Stream.empty())
         .findFirst()
         .filter(first -> first.command().isEmpty())
         .ifPresent(

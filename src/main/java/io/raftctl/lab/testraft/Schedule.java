@@ -250,11 +250,8 @@ abstract class Schedule {
   final List<Step.Snapshot> snapshots(Step.Snapshot.Use use, long sinceMicros) {
     return network.steps().reversed().stream()
         .takeWhile(step -> step.micros() > sinceMicros)
-        .flatMap(
-            step ->
-                step instanceof Step.Snapshot it && it.use() == use
-                    ? Stream.of(it)
-                    : Stream.empty())
+        .flatMap(step ->
+            step instanceof Step.Snapshot it && it.use() == use ? Stream.of(it) : Stream.empty())
         .toList();
   }
 

@@ -325,10 +325,8 @@ public final class TestedCluster {
             .map(packet -> packet.rpc().previous().index())
             .orElse(0L);
     return network.sent(since, APPEND.and(packet -> !packet.rpc().log().isEmpty())).stream()
-        .filter(
-            packet ->
-                packet.rpc().previous().index()
-                    < Math.max(lastAtStart, packet.is(current) ? first : 0))
+        .filter(packet ->
+            packet.rpc().previous().index() < Math.max(lastAtStart, packet.is(current) ? first : 0))
         .map(packet -> packet.to() + packet.rpc().previous())
         .toList();
   }

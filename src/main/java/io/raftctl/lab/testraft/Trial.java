@@ -266,11 +266,10 @@ public final class Trial {
       broken.with(
           network.steps().stream()
               .filter(step -> step.micros() > first && step.micros() < last)
-              .filter(
-                  step ->
-                      step instanceof Step.Snapshot it
-                          && it.use() == Step.Snapshot.Use.INSTALLS
-                          && it.node().equals(broken.node()))
+              .filter(step ->
+                  step instanceof Step.Snapshot it
+                      && it.use() == Step.Snapshot.Use.INSTALLS
+                      && it.node().equals(broken.node()))
               .toList());
     }
     boolean isAboutProgress =
@@ -316,10 +315,9 @@ public final class Trial {
         .clients()
         .lastCall()
         .filter(_ -> broken.rule() == Requirement.CLIENT_ANSWER)
-        .map(
-            call ->
-                "the messages of %s show no commit of a write, which got '%s'"
-                    .formatted(call.node(), call.answer()));
+        .map(call ->
+            "the messages of %s show no commit of a write, which got '%s'"
+                .formatted(call.node(), call.answer()));
   }
 
   private void endUndecided(String reason, Map<String, String> missed) {

@@ -162,11 +162,10 @@ public final class TrialEvents {
     }
     String texts =
         json.values().stream()
-            .map(
-                value ->
-                    value instanceof String text
-                        ? text
-                        : value instanceof Map || value instanceof List ? payload(value) : "")
+            .map(value ->
+                value instanceof String text
+                    ? text
+                    : value instanceof Map || value instanceof List ? payload(value) : "")
             .collect(Collectors.joining(" "))
             .strip();
     return texts.isEmpty() ? "(no text)" : texts;

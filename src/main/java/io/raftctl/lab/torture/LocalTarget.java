@@ -65,11 +65,10 @@ abstract class LocalTarget implements Target {
 
   @Override
   public void onUnexpectedEnd(Consumer<String> listener) {
-    cluster.onUnexpectedEndOfNode(
-        (node, code) -> {
-          String how = code.isPresent() ? " with exit code " + code.getAsInt() : "";
-          listener.accept("node " + node.id() + " ended by itself" + how);
-        });
+    cluster.onUnexpectedEndOfNode((node, code) -> {
+      String how = code.isPresent() ? " with exit code " + code.getAsInt() : "";
+      listener.accept("node " + node.id() + " ended by itself" + how);
+    });
   }
 
   @Override

@@ -61,11 +61,10 @@ public final class EventMerge {
   ///
   /// @param cut the nodes to which a node can send nothing, by the id of the sender
   public void startWith(Map<String, JsonArray> cut) {
-    cut.forEach(
-        (node, receivers) -> {
-          replace(source(node).cut, receivers);
-          source(node).cut.forEach(receiver -> source(receiver).ignored.add(node));
-        });
+    cut.forEach((node, receivers) -> {
+      replace(source(node).cut, receivers);
+      source(node).cut.forEach(receiver -> source(receiver).ignored.add(node));
+    });
   }
 
   private Source source(String node) {
@@ -198,15 +197,14 @@ public final class EventMerge {
   /// A node reports links that it has cut itself. The other ends of these links may not have
   /// reported theirs yet. There is then no reason to assume that they have cut them, too.
   private void replaceAssumptions(String node, Source source) {
-    sources.forEach(
-        (other, its) -> {
-          if (!its.hasLinks && source.cut.contains(other)) {
-            its.ignored.remove(node);
-          }
-          if (!its.hasLinks && source.ignored.contains(other)) {
-            its.cut.remove(node);
-          }
-        });
+    sources.forEach((other, its) -> {
+      if (!its.hasLinks && source.cut.contains(other)) {
+        its.ignored.remove(node);
+      }
+      if (!its.hasLinks && source.ignored.contains(other)) {
+        its.cut.remove(node);
+      }
+    });
   }
 
   private static void replace(Set<String> nodes, @Nullable JsonArray now) {
@@ -219,12 +217,11 @@ public final class EventMerge {
   /// The nodes that get no messages from this node, because the sender or the receiver drops them.
   private Set<String> cut(String node, Source source) {
     TreeSet<String> cut = new TreeSet<>(source.cut);
-    sources.forEach(
-        (other, its) -> {
-          if (its.ignored.contains(node)) {
-            cut.add(other);
-          }
-        });
+    sources.forEach((other, its) -> {
+      if (its.ignored.contains(node)) {
+        cut.add(other);
+      }
+    });
     return cut;
   }
 

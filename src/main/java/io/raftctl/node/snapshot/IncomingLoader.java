@@ -129,11 +129,10 @@ public final class IncomingLoader {
       throws IOException {
     ValueLoader loader = new ValueLoader(values);
     try {
-      return incoming.load(
-          reader ->
-              loadsLater
-                  ? LoadedSnapshot.verify(reader, loader)
-                  : loadedInPlace(snapshot, reader, loader));
+      return incoming.load(reader ->
+          loadsLater
+              ? LoadedSnapshot.verify(reader, loader)
+              : loadedInPlace(snapshot, reader, loader));
     } catch (IOException | StorageException e) {
       loader.discard();
       throw e;

@@ -55,24 +55,21 @@ public final class SalvagedState implements Closeable {
     KeyValueStore store = new KeyValueStore();
     SessionMachine machine = new SessionMachine(store, new SessionTable(SessionLimits.DEFAULT));
     AppliedState checkpoint =
-        survivor.load(
-            reader ->
-                AppliedState.read(
-                    reader, machine, section -> machine.readMachine(referring(section))));
+        survivor.load(reader ->
+            AppliedState.read(reader, machine, section -> machine.readMachine(referring(section))));
     findCopies((KeySpace) checkpoint.state().machine(), survivor);
     InlineApplier applier =
         new InlineApplier(machine, new PendingRequests(), NodeStorage.Recovered.NOTHING);
     applier.restore(checkpoint);
-    survivor.entries(
-        entry -> {
-          if (dependsOnLostValue(LoggedValues.requestOf(entry), (KeySpace) store.state())) {
-            uncertainEntries.add(entry.index());
-          }
-          applier.apply(List.of(entry));
-          while (applier.more()) {
-            applier.apply(List.of());
-          }
-        });
+    survivor.entries(entry -> {
+      if (dependsOnLostValue(LoggedValues.requestOf(entry), (KeySpace) store.state())) {
+        uncertainEntries.add(entry.index());
+      }
+      applier.apply(List.of(entry));
+      while (applier.more()) {
+        applier.apply(List.of());
+      }
+    });
     SessionMachine.State last = machine.state();
     KeySpace keys = withoutLostValues((KeySpace) last.machine());
     state =
@@ -115,9 +112,8 @@ public final class SalvagedState implements Closeable {
     // Copies are found only for the first key of a range.
     return compare.target() == Request.Target.VALUE
         && keys.pairs(compare.keys()).stream()
-            .anyMatch(
-                pair ->
-                    isLost(pair) && !(testsEquality && pair.key().equals(compare.keys().start())));
+            .anyMatch(pair ->
+                isLost(pair) && !(testsEquality && pair.key().equals(compare.keys().start())));
   }
 
   private StateInput referring(InputStream section) {

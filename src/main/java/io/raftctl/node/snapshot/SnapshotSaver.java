@@ -300,12 +300,11 @@ public final class SnapshotSaver {
 
   private void upkeep(Consumer<Consumer<@Nullable AppliedState>> state) {
     if (requests.contains(Request.CHECKPOINT) && (failure == null || !failure.hadState)) {
-      state.accept(
-          now -> {
-            if (now != null) {
-              want();
-            }
-          });
+      state.accept(now -> {
+        if (now != null) {
+          want();
+        }
+      });
       handleEvents();
     }
     if (values.files().canFreeSpace()) {
@@ -343,12 +342,11 @@ public final class SnapshotSaver {
     newDefrags.clear();
     environment
         .saving()
-        .execute(
-            () -> {
-              var _ = storage.log().removeSpares();
-              values.completeFiles();
-              post(this::filesCompleted);
-            });
+        .execute(() -> {
+          var _ = storage.log().removeSpares();
+          values.completeFiles();
+          post(this::filesCompleted);
+        });
   }
 
   private void filesCompleted() {
@@ -375,24 +373,23 @@ public final class SnapshotSaver {
     schedule.snapshotBegins();
     List<CompletableFuture<Long>> callers = List.copyOf(saves);
     saves.clear();
-    state.accept(
-        now -> {
-          if (now == null) {
-            var cause = new IOException("the state machine cannot provide its state now");
-            callers.forEach(done -> done.completeExceptionally(cause));
-            post(() -> snapshotEnded(SnapshotJob.Result.failed(cause), isRequested, false));
-          } else {
-            new SnapshotJob(
-                    now,
-                    plan,
-                    store,
-                    values,
-                    space,
-                    environment,
-                    result -> jobEnded(now, result, callers))
-                .start();
-          }
-        });
+    state.accept(now -> {
+      if (now == null) {
+        var cause = new IOException("the state machine cannot provide its state now");
+        callers.forEach(done -> done.completeExceptionally(cause));
+        post(() -> snapshotEnded(SnapshotJob.Result.failed(cause), isRequested, false));
+      } else {
+        new SnapshotJob(
+                now,
+                plan,
+                store,
+                values,
+                space,
+                environment,
+                result -> jobEnded(now, result, callers))
+            .start();
+      }
+    });
   }
 
   /// Called on the thread that saves.
@@ -468,25 +465,22 @@ public final class SnapshotSaver {
     KeySpace state = (KeySpace) machine.state();
     environment
         .saving()
-        .execute(
-            () -> {
-              try {
-                UnaryOperator<KeySpace> change = sealing.run(state, values.blocks());
-                space.measure();
-                post(
-                    () -> {
-                      activity = Activity.IDLE;
-                      machine.useSealed(change.apply((KeySpace) machine.state()));
-                      ended.accept(null);
-                    });
-              } catch (IOException diskFull) {
-                post(
-                    () -> {
-                      activity = Activity.IDLE;
-                      ended.accept(diskFull);
-                    });
-              }
+        .execute(() -> {
+          try {
+            UnaryOperator<KeySpace> change = sealing.run(state, values.blocks());
+            space.measure();
+            post(() -> {
+              activity = Activity.IDLE;
+              machine.useSealed(change.apply((KeySpace) machine.state()));
+              ended.accept(null);
             });
+          } catch (IOException diskFull) {
+            post(() -> {
+              activity = Activity.IDLE;
+              ended.accept(diskFull);
+            });
+          }
+        });
   }
 
   private static void complete(CompletableFuture<Void> request, @Nullable IOException cause) {

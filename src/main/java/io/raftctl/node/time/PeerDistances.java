@@ -53,11 +53,10 @@ public final class PeerDistances {
     }
     reported = roundTrips;
     TreeMap<NodeId, Long> milliTicks = new TreeMap<>();
-    roundTrips.forEach(
-        (peer, time) -> {
-          milliTicks.put(peer, time.toNanos() * 1_000 / tickNanos);
-          warnIfFar(peer, time, nowNanos);
-        });
+    roundTrips.forEach((peer, time) -> {
+      milliTicks.put(peer, time.toNanos() * 1_000 / tickNanos);
+      warnIfFar(peer, time, nowNanos);
+    });
     inputs.add(new Input.RoundTrips(milliTicks));
   }
 

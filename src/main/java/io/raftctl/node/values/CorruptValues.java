@@ -106,12 +106,11 @@ public final class CorruptValues {
     affected.removeAll(checkedFiles);
     checkedFiles.addAll(affected);
     if (!affected.isEmpty()) {
-      keys.forEachLargeValue(
-          value -> {
-            if (value instanceof SingleValue stored && affected.contains(stored.file())) {
-              stored.check();
-            }
-          });
+      keys.forEachLargeValue(value -> {
+        if (value instanceof SingleValue stored && affected.contains(stored.file())) {
+          stored.check();
+        }
+      });
     }
   }
 

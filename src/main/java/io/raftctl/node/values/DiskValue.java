@@ -61,11 +61,10 @@ abstract class DiskValue implements LargeValue {
     if (content != null) {
       target.put(content);
     } else {
-      fromFile(
-          (reader, place) -> {
-            reader.read(List.of(place), target);
-            return target;
-          });
+      fromFile((reader, place) -> {
+        reader.read(List.of(place), target);
+        return target;
+      });
     }
   }
 

@@ -73,13 +73,12 @@ final class ValueCleaner {
     List<Usage> candidates = new ArrayList<>();
     files
         .releasedBefore(round)
-        .forEach(
-            (file, bytes) -> {
-              Long used = liveBytes.get(file);
-              if (used != null) {
-                candidates.add(new Usage(file, bytes, used));
-              }
-            });
+        .forEach((file, bytes) -> {
+          Long used = liveBytes.get(file);
+          if (used != null) {
+            candidates.add(new Usage(file, bytes, used));
+          }
+        });
     candidates.sort(Comparator.comparingDouble(it -> (double) it.liveBytes / (it.bytes + 1)));
     SortedSet<Integer> wanted = choose(candidates, cleaning);
     wanted.addAll(toMerge(candidates));
@@ -130,12 +129,11 @@ final class ValueCleaner {
   /// The values of some files, in the order in which the operating system reads ahead.
   private static List<SingleValue> inFileOrder(LiveValues live, IntPredicate isChosen) {
     List<SingleValue> chosen = new ArrayList<>();
-    live.forEach(
-        value -> {
-          if (isChosen.test(value.file())) {
-            chosen.add(value);
-          }
-        });
+    live.forEach(value -> {
+      if (isChosen.test(value.file())) {
+        chosen.add(value);
+      }
+    });
     return chosen.stream().distinct().sorted(Comparator.comparing(SingleValue::place)).toList();
   }
 

@@ -247,10 +247,9 @@ public final class ValueStore implements Values, AutoCloseable {
     synchronized (batch) {
       Set<SingleValue> live = new LinkedHashSet<>();
       valuesOf(state)
-          .forEach(
-              value -> {
-                var _ = value.isWritten() ? needed.add(value.file()) : live.add(value);
-              });
+          .forEach(value -> {
+            var _ = value.isWritten() ? needed.add(value.file()) : live.add(value);
+          });
       dropUnwritten(live, round.lastKept);
       files.keepOnly(needed, round.number);
     }

@@ -107,11 +107,10 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     }
     queue.add(next);
     if (sends && isScheduled.compareAndSet(false, true)) {
-      connection.execute(
-          () -> {
-            isScheduled.set(false);
-            sendQueued();
-          });
+      connection.execute(() -> {
+        isScheduled.set(false);
+        sendQueued();
+      });
     }
   }
 

@@ -259,12 +259,11 @@ public final class Connections {
   /// @return completes once no short request is in progress
   public CompletableFuture<Void> drain() {
     CompletableFuture<Void> drained = new CompletableFuture<>();
-    thread.execute(
-        () -> {
-          isDraining = true;
-          List.copyOf(open).forEach(Connection::drain);
-          awaitShortRequests(drained);
-        });
+    thread.execute(() -> {
+      isDraining = true;
+      List.copyOf(open).forEach(Connection::drain);
+      awaitShortRequests(drained);
+    });
     return drained;
   }
 

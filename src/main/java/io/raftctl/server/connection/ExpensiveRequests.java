@@ -83,20 +83,19 @@ final class ExpensiveRequests {
       Supplier<String> client, Request request, CompletableFuture<? extends Result> pending) {
     long begun = nanos.getAsLong();
     var _ =
-        pending.whenComplete(
-            (result, _) -> {
-              long took = nanos.getAsLong() - begun;
-              long bytes = writtenBytes(request);
-              report(
-                  reason(bytes, result, took),
-                  () ->
-                      line(
-                          client.get(),
-                          request,
-                          bytes,
-                          result == null ? "failed" : outcome(result) + atIndex(result),
-                          took));
-            });
+        pending.whenComplete((result, _) -> {
+          long took = nanos.getAsLong() - begun;
+          long bytes = writtenBytes(request);
+          report(
+              reason(bytes, result, took),
+              () ->
+                  line(
+                      client.get(),
+                      request,
+                      bytes,
+                      result == null ? "failed" : outcome(result) + atIndex(result),
+                      took));
+        });
   }
 
   Consumer<Answer> observe(Supplier<String> client, byte[] command, Consumer<Answer> done) {

@@ -50,13 +50,12 @@ public record MessageView(Message rest, SortedMap<Integer, List<?>> lateFields) 
   /// The fields in the order of their numbers, as in [Message#getAllFields].
   public SortedMap<FieldDescriptor, Object> fields() {
     SortedMap<FieldDescriptor, Object> fields = new TreeMap<>(rest.getAllFields());
-    lateFields.forEach(
-        (number, values) -> {
-          FieldDescriptor field = rest.getDescriptorForType().findFieldByNumber(number);
-          if (!values.isEmpty()) {
-            fields.put(field, field.isRepeated() ? values : values.getFirst());
-          }
-        });
+    lateFields.forEach((number, values) -> {
+      FieldDescriptor field = rest.getDescriptorForType().findFieldByNumber(number);
+      if (!values.isEmpty()) {
+        fields.put(field, field.isRepeated() ? values : values.getFirst());
+      }
+    });
     return fields;
   }
 }

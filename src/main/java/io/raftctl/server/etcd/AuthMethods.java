@@ -214,13 +214,12 @@ public final class AuthMethods {
         (caller, sent) ->
             prepare
                 .apply(caller, sent)
-                .thenCompose(
-                    request ->
-                        users.change(
-                            caller,
-                            () -> decode.apply(request),
-                            () -> empty,
-                            to -> link.send(to, method, request)))
+                .thenCompose(request ->
+                    users.change(
+                        caller,
+                        () -> decode.apply(request),
+                        () -> empty,
+                        to -> link.send(to, method, request)))
                 .thenApply(this::withHeader));
   }
 

@@ -92,31 +92,27 @@ public final class ElectionMethods {
     Candidates candidates = new Candidates(store, caller, bytes(name));
     CompletableFuture<A> running = steps.apply(candidates);
     CompletableFuture<A> reply =
-        running.exceptionally(
-            failure -> {
-              RequestException problem = RequestException.of(failure);
-              caller.log().denied(problem);
-              String text =
-                  GrpcProblems.encode(problem, ClientApi.ETCD).getStatus().getDescription();
-              throw Status.UNKNOWN.withDescription(text).asRuntimeException();
-            });
+        running.exceptionally(failure -> {
+          RequestException problem = RequestException.of(failure);
+          caller.log().denied(problem);
+          String text = GrpcProblems.encode(problem, ClientApi.ETCD).getStatus().getDescription();
+          throw Status.UNKNOWN.withDescription(text).asRuntimeException();
+        });
     var _ =
-        reply.whenComplete(
-            (_, _) -> {
-              running.cancel(true);
-              candidates.cancel();
-            });
+        reply.whenComplete((_, _) -> {
+          running.cancel(true);
+          candidates.cancel();
+        });
     return reply;
   }
 
   private CompletableFuture<LockResponse> lock(Candidates all, LockRequest request) {
     LockResponse.Builder reply = LockResponse.newBuilder();
     return all.enter(request.getLease(), Bytes.EMPTY)
-        .thenCompose(
-            entry -> {
-              reply.setKey(StoreReplies.bytes(entry.candidate().key()));
-              return all.victory(entry.candidate(), "mutex: session is expired");
-            })
+        .thenCompose(entry -> {
+          reply.setKey(StoreReplies.bytes(entry.candidate().key()));
+          return all.victory(entry.candidate(), "mutex: session is expired");
+        })
         .thenApply(revision -> reply.setHeader(ids.header(revision)).build());
   }
 
@@ -129,24 +125,23 @@ public final class ElectionMethods {
   private CompletableFuture<CampaignResponse> campaign(Candidates all, CampaignRequest request) {
     Bytes value = bytes(request.getValue());
     return all.enter(request.getLease(), value)
-        .thenCompose(
-            entry -> {
-              Candidates.Candidate own = entry.candidate();
-              LeaderKey.Builder key =
-                  LeaderKey.newBuilder()
-                      .setName(request.getName())
-                      .setKey(StoreReplies.bytes(own.key()))
-                      .setRev(own.revision())
-                      .setLease(own.lease());
-              var reply = CampaignResponse.newBuilder().setLeader(key);
-              CompletableFuture<Long> announced =
-                  entry.value().equals(value)
-                      ? CompletableFuture.completedFuture(0L)
-                      : all.announce(own, value, NOT_LEADER);
-              return announced
-                  .thenCompose(_ -> all.victory(own, NOT_LEADER))
-                  .thenApply(_ -> reply.setHeader(ids.header(entry.revision())).build());
-            });
+        .thenCompose(entry -> {
+          Candidates.Candidate own = entry.candidate();
+          LeaderKey.Builder key =
+              LeaderKey.newBuilder()
+                  .setName(request.getName())
+                  .setKey(StoreReplies.bytes(own.key()))
+                  .setRev(own.revision())
+                  .setLease(own.lease());
+          var reply = CampaignResponse.newBuilder().setLeader(key);
+          CompletableFuture<Long> announced =
+              entry.value().equals(value)
+                  ? CompletableFuture.completedFuture(0L)
+                  : all.announce(own, value, NOT_LEADER);
+          return announced
+              .thenCompose(_ -> all.victory(own, NOT_LEADER))
+              .thenApply(_ -> reply.setHeader(ids.header(entry.revision())).build());
+        });
   }
 
   private CompletableFuture<ProclaimResponse> proclaim(Candidates all, ProclaimRequest request) {
@@ -171,13 +166,12 @@ public final class ElectionMethods {
 
   private CompletableFuture<LeaderResponse> leader(Candidates all, LeaderRequest request) {
     return all.oldest()
-        .thenApply(
-            oldest -> {
-              if (oldest.pairs().isEmpty()) {
-                throw Candidates.error("election: no leader");
-              }
-              return leaderAt(oldest.revision(), oldest.pairs().getFirst());
-            });
+        .thenApply(oldest -> {
+          if (oldest.pairs().isEmpty()) {
+            throw Candidates.error("election: no leader");
+          }
+          return leaderAt(oldest.revision(), oldest.pairs().getFirst());
+        });
   }
 
   private LeaderResponse leaderAt(long revision, KeyValue pair) {
@@ -211,10 +205,9 @@ public final class ElectionMethods {
 
   private static CompletableFuture<LeaderResponse> start(
       ElectionObserver observer, Candidates all) {
-    return Blocking.start(
-        () -> {
-          observer.run(all);
-          throw new AssertionError("an observer ends only by an exception");
-        });
+    return Blocking.start(() -> {
+      observer.run(all);
+      throw new AssertionError("an observer ends only by an exception");
+    });
   }
 }

@@ -87,9 +87,8 @@ public final class EtcdLink implements LeaderLink {
                   to,
                   LeaseGrpc.getLeaseGrantMethod(),
                   LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build())
-              .thenApply(
-                  it ->
-                      new Result.LeaseGrant(it.getHeader().getRevision(), it.getID(), it.getTTL()));
+              .thenApply(it ->
+                  new Result.LeaseGrant(it.getHeader().getRevision(), it.getID(), it.getTTL()));
       case Request.LeaseRevoke(long id) ->
           send(
                   to,
@@ -121,23 +120,20 @@ public final class EtcdLink implements LeaderLink {
             .setLastRevision(wanted.last())
             .setMaxValueLength(wanted.valueBytesMax());
     return send(to, RelayGrpc.getFindEventsMethod(), request.build())
-        .thenApply(
-            reply ->
-                new EventSearch.Found(
-                    StoreRequests.bytes(reply.getEvents()), reply.getHasCompacted()));
+        .thenApply(reply ->
+            new EventSearch.Found(StoreRequests.bytes(reply.getEvents()), reply.getHasCompacted()));
   }
 
   @Override
   public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return send(to, LeaseGrpc.getLeaseKeepAliveMethod(), request)
-        .thenApply(
-            reply -> {
-              long seconds = reply.getTTL();
-              long revision = reply.getHeader().getRevision();
-              return new LeaseService.State(
-                  revision, lease, seconds, seconds == 0 ? -1 : seconds, List.of());
-            });
+        .thenApply(reply -> {
+          long seconds = reply.getTTL();
+          long revision = reply.getHeader().getRevision();
+          return new LeaseService.State(
+              revision, lease, seconds, seconds == 0 ? -1 : seconds, List.of());
+        });
   }
 
   @Override
@@ -145,24 +141,22 @@ public final class EtcdLink implements LeaderLink {
       Forwarding to, long lease, boolean withKeys) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(withKeys).build();
     return send(to, LeaseGrpc.getLeaseTimeToLiveMethod(), request)
-        .thenApply(
-            reply ->
-                new LeaseService.State(
-                    reply.getHeader().getRevision(),
-                    lease,
-                    reply.getGrantedTTL(),
-                    reply.getTTL(),
-                    reply.getKeysList().stream().map(StoreRequests::bytes).toList()));
+        .thenApply(reply ->
+            new LeaseService.State(
+                reply.getHeader().getRevision(),
+                lease,
+                reply.getGrantedTTL(),
+                reply.getTTL(),
+                reply.getKeysList().stream().map(StoreRequests::bytes).toList()));
   }
 
   @Override
   public CompletableFuture<LeaseService.Listing> leases(Forwarding to) {
     return send(to, LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
-        .thenApply(
-            reply ->
-                new LeaseService.Listing(
-                    reply.getHeader().getRevision(),
-                    reply.getLeasesList().stream().map(LeaseStatus::getID).toList()));
+        .thenApply(reply ->
+            new LeaseService.Listing(
+                reply.getHeader().getRevision(),
+                reply.getLeasesList().stream().map(LeaseStatus::getID).toList()));
   }
 
   /// Sends a call to the leader at most once, as a [io.raftctl.service.LeaderForwarder.Remote]. If

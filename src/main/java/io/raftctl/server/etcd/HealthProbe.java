@@ -64,13 +64,12 @@ public final class HealthProbe {
     return Blocking.start(() -> reasonOfHealth(mayBeFull, isLocal))
         .exceptionally(_ -> "RANGE ERROR:" + LATE)
         .completeOnTimeout("RANGE ERROR:" + LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(
-            reason ->
-                RouteResponse.json(
-                    reason.isEmpty() ? 200 : 503,
-                    JsonWriter.string(
-                        JsonData.of("health", String.valueOf(reason.isEmpty()))
-                            .and("reason", reason))));
+        .thenApply(reason ->
+            RouteResponse.json(
+                reason.isEmpty() ? 200 : 503,
+                JsonWriter.string(
+                    JsonData.of("health", String.valueOf(reason.isEmpty()))
+                        .and("reason", reason))));
   }
 
   private String reasonOfHealth(boolean mayBeFull, boolean isLocal) {

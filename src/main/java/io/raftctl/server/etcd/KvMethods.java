@@ -211,11 +211,10 @@ public final class KvMethods {
       outcomes.add(store.execute(client, put, Result.Put.class).handle(this::outcome));
     }
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ ->
-                PutBatchReply.newBuilder()
-                    .addAllOutcomes(outcomes.stream().map(CompletableFuture::join).toList())
-                    .build());
+        .thenApply(_ ->
+            PutBatchReply.newBuilder()
+                .addAllOutcomes(outcomes.stream().map(CompletableFuture::join).toList())
+                .build());
   }
 
   private PutOutcome outcome(Result.Put result, @Nullable Throwable failure) {

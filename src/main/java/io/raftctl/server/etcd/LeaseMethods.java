@@ -49,21 +49,19 @@ public final class LeaseMethods {
     Request grant = new Request.LeaseGrant(message.getID(), message.getTTL());
     return store
         .execute(caller, grant, Result.LeaseGrant.class)
-        .thenApply(
-            lease ->
-                LeaseGrantResponse.newBuilder()
-                    .setHeader(ids.header(lease.revision()))
-                    .setID(lease.id())
-                    .setTTL(lease.ttlSeconds())
-                    .build());
+        .thenApply(lease ->
+            LeaseGrantResponse.newBuilder()
+                .setHeader(ids.header(lease.revision()))
+                .setID(lease.id())
+                .setTTL(lease.ttlSeconds())
+                .build());
   }
 
   private CompletableFuture<LeaseRevokeResponse> revoke(Caller caller, LeaseRevokeRequest message) {
     return store
         .execute(caller, new Request.LeaseRevoke(message.getID()), Result.LeaseRevoke.class)
-        .thenApply(
-            done ->
-                LeaseRevokeResponse.newBuilder().setHeader(ids.header(done.revision())).build());
+        .thenApply(done ->
+            LeaseRevokeResponse.newBuilder().setHeader(ids.header(done.revision())).build());
   }
 
   private RequestStream<LeaseKeepAliveRequest> keepAlive(
@@ -87,26 +85,24 @@ public final class LeaseMethods {
     return store
         .leases()
         .timeToLive(caller, message.getID(), message.getKeys())
-        .thenApply(
-            lease ->
-                LeaseTimeToLiveResponse.newBuilder()
-                    .setHeader(ids.header(lease.revision()))
-                    .setID(lease.id())
-                    .setTTL(lease.leftSeconds())
-                    .setGrantedTTL(lease.ttlSeconds())
-                    .addAllKeys(lease.keys().stream().map(StoreReplies::bytes).toList())
-                    .build());
+        .thenApply(lease ->
+            LeaseTimeToLiveResponse.newBuilder()
+                .setHeader(ids.header(lease.revision()))
+                .setID(lease.id())
+                .setTTL(lease.leftSeconds())
+                .setGrantedTTL(lease.ttlSeconds())
+                .addAllKeys(lease.keys().stream().map(StoreReplies::bytes).toList())
+                .build());
   }
 
   private CompletableFuture<LeaseLeasesResponse> list(Caller caller, LeaseLeasesRequest message) {
     return store
         .leases()
         .list(caller)
-        .thenApply(
-            leases -> {
-              var reply = LeaseLeasesResponse.newBuilder().setHeader(ids.header(leases.revision()));
-              leases.ids().forEach(id -> reply.addLeases(LeaseStatus.newBuilder().setID(id)));
-              return reply.build();
-            });
+        .thenApply(leases -> {
+          var reply = LeaseLeasesResponse.newBuilder().setHeader(ids.header(leases.revision()));
+          leases.ids().forEach(id -> reply.addLeases(LeaseStatus.newBuilder().setID(id)));
+          return reply.build();
+        });
   }
 }

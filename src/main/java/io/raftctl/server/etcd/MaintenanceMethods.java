@@ -199,12 +199,11 @@ public final class MaintenanceMethods {
     }
     return admin
         .transfer(target, TRANSFER_MAX, caller.cancellation())
-        .handle(
-            (_, failure) -> {
-              if (failure != null) {
-                throw new RequestException(EtcdError.TIMED_OUT);
-              }
-              return MoveLeaderResponse.getDefaultInstance();
-            });
+        .handle((_, failure) -> {
+          if (failure != null) {
+            throw new RequestException(EtcdError.TIMED_OUT);
+          }
+          return MoveLeaderResponse.getDefaultInstance();
+        });
   }
 }

@@ -148,12 +148,11 @@ final class PutBatches {
     Put put = batch.get(last);
     CompletableFuture<Void> wanted = new CompletableFuture<>();
     var _ =
-        wanted.whenComplete(
-            (_, _) -> {
-              if (!put.result.isDone()) {
-                io.execute(() -> cancelAfterAll(batch, last - 1, ofAll));
-              }
-            });
+        wanted.whenComplete((_, _) -> {
+          if (!put.result.isDone()) {
+            io.execute(() -> cancelAfterAll(batch, last - 1, ofAll));
+          }
+        });
     // Otherwise the normal end of the call would cancel it, which takes several stack traces.
     var _ = put.result.thenRun(() -> wanted.complete(null));
     put.to.caller().cancellation().attach(wanted);

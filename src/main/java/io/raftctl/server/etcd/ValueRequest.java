@@ -22,13 +22,12 @@ final class ValueRequest {
         store.findValues(
             caller,
             request.getValuesList().stream()
-                .map(
-                    it ->
-                        new LostValue(
-                            StoreRequests.bytes(it.getKey()),
-                            it.getRevision(),
-                            it.getLength(),
-                            it.getChecksum()))
+                .map(it ->
+                    new LostValue(
+                        StoreRequests.bytes(it.getKey()),
+                        it.getRevision(),
+                        it.getLength(),
+                        it.getChecksum()))
                 .toList());
     FindValuesReply.Builder reply =
         FindValuesReply.newBuilder().setHasCompacted(found.hasCompacted());
@@ -48,10 +47,9 @@ final class ValueRequest {
           .setChecksum(value.checksum());
     }
     return link.send(to, RelayGrpc.getFindValuesMethod(), request.build())
-        .thenApply(
-            reply ->
-                new ValueSearch.Found(
-                    reply.getCopiesList().stream().map(StoreRequests::bytes).toList(),
-                    reply.getHasCompacted()));
+        .thenApply(reply ->
+            new ValueSearch.Found(
+                reply.getCopiesList().stream().map(StoreRequests::bytes).toList(),
+                reply.getHasCompacted()));
   }
 }

@@ -61,10 +61,9 @@ public final class CommandMethods {
       Caller caller, ClientRequestArgs request) {
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
     commands.submit(caller, null, request.getCmd().getBytes(UTF_8), outcome::complete);
-    return outcome.thenApply(
-        answer ->
-            ClientRequestResult.newBuilder()
-                .setIsLeader(!(answer instanceof Answer.NotApplied))
-                .build());
+    return outcome.thenApply(answer ->
+        ClientRequestResult.newBuilder()
+            .setIsLeader(!(answer instanceof Answer.NotApplied))
+            .build());
   }
 }

@@ -63,17 +63,15 @@ public final class GrpcApi {
           .add(method);
     }
     List<ServerServiceDefinition> bound = new ArrayList<>();
-    services.forEach(
-        (name, own) -> {
-          ServiceDescriptor.Builder described =
-              ServiceDescriptor.newBuilder(name)
-                  .setSchemaDescriptor(own.getFirst().descriptor().getSchemaDescriptor());
-          own.forEach(method -> described.addMethod(method.descriptor()));
-          ServerServiceDefinition.Builder service =
-              ServerServiceDefinition.builder(described.build());
-          own.forEach(method -> service.addMethod(definition(method, api)));
-          bound.add(service.build());
-        });
+    services.forEach((name, own) -> {
+      ServiceDescriptor.Builder described =
+          ServiceDescriptor.newBuilder(name)
+              .setSchemaDescriptor(own.getFirst().descriptor().getSchemaDescriptor());
+      own.forEach(method -> described.addMethod(method.descriptor()));
+      ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(described.build());
+      own.forEach(method -> service.addMethod(definition(method, api)));
+      bound.add(service.build());
+    });
     return bound;
   }
 

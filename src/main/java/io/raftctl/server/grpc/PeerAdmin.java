@@ -73,9 +73,8 @@ public final class PeerAdmin implements Peers, AutoCloseable {
         true,
         (answer, reply) ->
             Optional.ofNullable(answer.report())
-                .flatMap(
-                    report ->
-                        WireStatus.measurements(reply).map(it -> new NodeHealth(report, it))));
+                .flatMap(report ->
+                    WireStatus.measurements(reply).map(it -> new NodeHealth(report, it))));
   }
 
   /// @param result gets an empty reply if there is none
@@ -93,9 +92,8 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     Metadata headers = CallHeaders.ofNode(served.node());
     return channels
         .call(address, AdminGrpc.getStatusMethod(), request, headers, atMost, true)
-        .handle(
-            (reply, failure) ->
-                result.apply(answer(node, reply, failure), reply == null ? none : reply));
+        .handle((reply, failure) ->
+            result.apply(answer(node, reply, failure), reply == null ? none : reply));
   }
 
   /// The time limit for a node's status: enough for a request over a new connection, or over a kept

@@ -171,15 +171,14 @@ public final class PeerChannels implements AutoCloseable {
     io.schedule(timeout, () -> ended.complete(null));
     Thread.ofVirtual()
         .name("resolve " + address)
-        .start(
-            () -> {
-              try {
-                Kept opened = found == null ? open(address) : found;
-                io.execute(() -> awaitAttempt(address, opened, ended));
-              } catch (UnknownHostException e) {
-                ended.complete(null);
-              }
-            });
+        .start(() -> {
+          try {
+            Kept opened = found == null ? open(address) : found;
+            io.execute(() -> awaitAttempt(address, opened, ended));
+          } catch (UnknownHostException e) {
+            ended.complete(null);
+          }
+        });
     return ended;
   }
 
@@ -234,16 +233,14 @@ public final class PeerChannels implements AutoCloseable {
     }
     Thread.ofVirtual()
         .name("resolve " + call.address)
-        .start(
-            () -> {
-              try {
-                send(call, open(call.address), false);
-              } catch (UnknownHostException e) {
-                Status unknown = Status.UNAVAILABLE.withDescription("its name cannot be resolved");
-                call.result.completeExceptionally(
-                    new NoAnswerException(unknown.withCause(e), false));
-              }
-            });
+        .start(() -> {
+          try {
+            send(call, open(call.address), false);
+          } catch (UnknownHostException e) {
+            Status unknown = Status.UNAVAILABLE.withDescription("its name cannot be resolved");
+            call.result.completeExceptionally(new NoAnswerException(unknown.withCause(e), false));
+          }
+        });
   }
 
   /// @param mayReconnect whether a failure may be followed by an attempt over a new connection
@@ -291,15 +288,14 @@ public final class PeerChannels implements AutoCloseable {
       attempt.sendMessage(call.request);
       attempt.halfClose();
       var _ =
-          call.result.whenComplete(
-              (_, _) -> {
-                if (call.result.isCancelled()) {
-                  attempt.cancel("the client has given up", null);
-                  if (wasReady && isSilent(connection, sentNanos)) {
-                    giveUp(call.address, connection);
-                  }
-                }
-              });
+          call.result.whenComplete((_, _) -> {
+            if (call.result.isCancelled()) {
+              attempt.cancel("the client has given up", null);
+              if (wasReady && isSilent(connection, sentNanos)) {
+                giveUp(call.address, connection);
+              }
+            }
+          });
     } finally {
       Context.ROOT.detach(outer);
       connection.release();

@@ -120,13 +120,12 @@ public record RpcMethod<Q, A>(
         request = null;
         reply = pending;
         var _ =
-            pending.whenComplete(
-                (message, failure) -> {
-                  if (failure == null) {
-                    client.send(message);
-                  }
-                  client.end(failure);
-                });
+            pending.whenComplete((message, failure) -> {
+              if (failure == null) {
+                client.send(message);
+              }
+              client.end(failure);
+            });
       }
 
       @Override

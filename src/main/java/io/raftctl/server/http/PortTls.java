@@ -91,15 +91,14 @@ public final class PortTls {
     SslHandler handler = secured.begin(ctx, hasHttp2);
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              SSLException failure = done.cause() == null ? null : TlsFailure.in(done.cause());
-              if (failure != null) {
-                failed(ctx.channel(), failure, secured.identity());
-              } else if (ignoresUse) {
-                ShownCertificate.ignoreUse(handler.engine().getSession());
-              }
-            });
+        .addListener(done -> {
+          SSLException failure = done.cause() == null ? null : TlsFailure.in(done.cause());
+          if (failure != null) {
+            failed(ctx.channel(), failure, secured.identity());
+          } else if (ignoresUse) {
+            ShownCertificate.ignoreUse(handler.engine().getSession());
+          }
+        });
     return handler;
   }
 

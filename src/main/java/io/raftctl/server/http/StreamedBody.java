@@ -69,10 +69,9 @@ final class StreamedBody extends ResponseBody {
       ByteBuf copy = Unpooled.copiedBuffer(data);
       wire.channel()
           .eventLoop()
-          .execute(
-              () -> {
-                var _ = wire.writeBody(copy);
-              });
+          .execute(() -> {
+            var _ = wire.writeBody(copy);
+          });
     } else {
       send(data);
       unsentBytes = 0;

@@ -75,23 +75,21 @@ final class TlsConnections {
         used.tls.newHandler(ctx.alloc(), step -> computeWhileOpen(ctx.channel(), step));
     handler
         .handshakeFuture()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                begun(ctx.channel(), version);
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            begun(ctx.channel(), version);
+          }
+        });
     return handler;
   }
 
   /// After a burst, most of the waiting handshakes may belong to clients that have given up.
   private static void computeWhileOpen(Channel connection, Runnable step) {
-    HANDSHAKES.execute(
-        () -> {
-          if (connection.isActive()) {
-            step.run();
-          }
-        });
+    HANDSHAKES.execute(() -> {
+      if (connection.isActive()) {
+        step.run();
+      }
+    });
   }
 
   private void begun(Channel connection, int version) {

@@ -78,12 +78,11 @@ public final class LiveEvents {
   /// @param onBehalfOf the headers that name the reader's user. Each node checks that user itself,
   ///   because this one may not know that Auth is on
   public Stream cluster(EventRequest request, Map<String, String> onBehalfOf) {
-    return limited(
-        target -> {
-          EventSink reader = writer(target);
-          EventRequest later = request.after(kept.pass(request.afterMicros(), reader));
-          cluster(later, onBehalfOf, kept.cutLinks(), reader);
-        });
+    return limited(target -> {
+      EventSink reader = writer(target);
+      EventRequest later = request.after(kept.pass(request.afterMicros(), reader));
+      cluster(later, onBehalfOf, kept.cutLinks(), reader);
+    });
   }
 
   /// Passes the events of all nodes to a recording in this process, until the calling thread is
@@ -122,11 +121,10 @@ public final class LiveEvents {
           "this is not node " + node,
           "ask node " + node + " itself, or leave out 'node'");
     }
-    return limited(
-        target -> {
-          target.write(EventText.clock(clockMicros.getAsLong()));
-          events.pass(request, writer(target));
-        });
+    return limited(target -> {
+      target.write(EventText.clock(clockMicros.getAsLong()));
+      events.pass(request, writer(target));
+    });
   }
 
   private static EventSink writer(OutputStream target) {

@@ -66,13 +66,12 @@ final class MetricTable {
   }
 
   void histogram(String name, String help, String labels, Consumer<Histograms> samples) {
-    registry.register(
-        () -> {
-          HistogramSnapshot.Builder all = HistogramSnapshot.builder().name(name).help(help);
-          samples.accept(
-              (times, values) -> all.dataPoint(point(times, Labels.of(names(labels), values))));
-          return all.build();
-        });
+    registry.register(() -> {
+      HistogramSnapshot.Builder all = HistogramSnapshot.builder().name(name).help(help);
+      samples.accept(
+          (times, values) -> all.dataPoint(point(times, Labels.of(names(labels), values))));
+      return all.build();
+    });
   }
 
   private static HistogramDataPointSnapshot point(Latencies times, Labels labels) {

@@ -309,10 +309,8 @@ public final class NodeMetrics {
         sample ->
             certificates
                 .firstToEnd()
-                .forEach(
-                    (file, first) ->
-                        sample.call(
-                            (double) first.getNotAfter().toInstant().getEpochSecond(), file)));
+                .forEach((file, first) ->
+                    sample.call((double) first.getNotAfter().toInstant().getEpochSecond(), file)));
   }
 
   private void registerProcess(MetricTable table) {

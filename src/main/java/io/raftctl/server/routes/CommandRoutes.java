@@ -62,15 +62,14 @@ public final class CommandRoutes {
     }
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
     commands.submit(caller.withTimeout(timeout), header, command, outcome::complete);
-    return outcome.thenApply(
-        answer -> {
-          if (!(answer instanceof Answer.Done(EntryId entry, Reply reply))) {
-            throw commands.problem(answer).about(header.id());
-          }
-          JsonObject fields = place(entry.index(), entry.term());
-          fields.put("requestId", header.id().toString());
-          return ReplyBody.response(fields, reply, Map.of());
-        });
+    return outcome.thenApply(answer -> {
+      if (!(answer instanceof Answer.Done(EntryId entry, Reply reply))) {
+        throw commands.problem(answer).about(header.id());
+      }
+      JsonObject fields = place(entry.index(), entry.term());
+      fields.put("requestId", header.id().toString());
+      return ReplyBody.response(fields, reply, Map.of());
+    });
   }
 
   private RequestHeader header(JsonRequest json) {
@@ -159,10 +158,8 @@ public final class CommandRoutes {
         .state(
             millis == null ? caller : caller.withTimeout(Duration.ofMillis(millis)),
             Boolean.TRUE.equals(request.flag("stale")))
-        .thenApply(
-            state ->
-                RouteResponse.inPieces(
-                    "application/octet-stream", 400 << 10, to -> write(state, to)));
+        .thenApply(state ->
+            RouteResponse.inPieces("application/octet-stream", 400 << 10, to -> write(state, to)));
   }
 
   /// Stores such a snapshot on this node's disk.

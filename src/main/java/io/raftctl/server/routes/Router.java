@@ -137,14 +137,13 @@ public final class Router implements Routes {
     }
     var _ =
         dispatch(route, request, caller, report)
-            .thenApply(
-                answer -> {
-                  Runnable check = caller::current;
-                  if (route.traits().contains(Route.Trait.WAITS)) {
-                    check.run();
-                  }
-                  return ended(report, answer.whileAllowed(check), null);
-                })
+            .thenApply(answer -> {
+              Runnable check = caller::current;
+              if (route.traits().contains(Route.Trait.WAITS)) {
+                check.run();
+              }
+              return ended(report, answer.whileAllowed(check), null);
+            })
             .exceptionally(
                 failure -> ended(report, problem(route, RequestException.of(failure)), failure))
             .thenAccept(done);

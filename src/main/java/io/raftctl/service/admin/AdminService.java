@@ -70,12 +70,11 @@ public final class AdminService {
     others.remove(served.id());
     Map<NodeId, Peers.StatusAnswer> answers = Collections.synchronizedMap(new TreeMap<>());
     return askAll(others, answers)
-        .thenCompose(
-            _ -> {
-              boolean isSlow = answers.values().stream().anyMatch(Peers.StatusAnswer::silent);
-              others.removeIf(node -> Objects.requireNonNull(answers.get(node)).report() == null);
-              return askAll(isSlow ? others : List.of(), answers);
-            })
+        .thenCompose(_ -> {
+          boolean isSlow = answers.values().stream().anyMatch(Peers.StatusAnswer::silent);
+          others.removeIf(node -> Objects.requireNonNull(answers.get(node)).report() == null);
+          return askAll(isSlow ? others : List.of(), answers);
+        })
         .thenApplyAsync(_ -> summarize(answers), background::soon);
   }
 
@@ -85,14 +84,13 @@ public final class AdminService {
 
     List<NodeReport> reports = new ArrayList<>();
     TreeSet<String> silent = new TreeSet<>();
-    answers.forEach(
-        (node, answer) -> {
-          if (answer.report() != null) {
-            reports.add(answer.report());
-          } else if (answer.silent()) {
-            silent.add(node.value());
-          }
-        });
+    answers.forEach((node, answer) -> {
+      if (answer.report() != null) {
+        reports.add(answer.report());
+      } else if (answer.silent()) {
+        silent.add(node.value());
+      }
+    });
     Map<String, String> addresses = new LinkedHashMap<>();
     served.members().forEach((node, address) -> addresses.put(node.value(), address.toString()));
     // While this node loads its data, it knows only the addresses of the members.
@@ -128,15 +126,14 @@ public final class AdminService {
     }
     CompletableFuture<Answer> outcome =
         served.node().request(new NodeRequest.Transfer(target), timeout, cancellation);
-    return outcome.thenApply(
-        answer ->
-            switch (answer) {
-              case Answer.Done done -> done.reply().text();
-              case Answer.Indeterminate(String reason) ->
-                  throw new RequestException(
-                      ErrorCode.INDETERMINATE, reason, "'raftctl status' shows the leader");
-              default -> throw RequestException.of(answer, served.clientAddresses());
-            });
+    return outcome.thenApply(answer ->
+        switch (answer) {
+          case Answer.Done done -> done.reply().text();
+          case Answer.Indeterminate(String reason) ->
+              throw new RequestException(
+                  ErrorCode.INDETERMINATE, reason, "'raftctl status' shows the leader");
+          default -> throw RequestException.of(answer, served.clientAddresses());
+        });
   }
 
   /// Cuts or heals links at a node, and waits for it.
@@ -193,19 +190,18 @@ public final class AdminService {
   /// @return the nodes that are not known to have applied it
   CompletableFuture<List<String>> whenApplied(long index, long deadlineNanos) {
     return cluster()
-        .thenCompose(
-            now -> {
-              List<ClusterStatus.Row> late =
-                  now.nodes().stream()
-                      .filter(row -> row.report() == null || row.report().appliedIndex() < index)
-                      .toList();
-              if (late.stream().noneMatch(ClusterStatus.Row::reachable)
-                  || background.nanos() - deadlineNanos > 0) {
-                return completedFuture(late.stream().map(ClusterStatus.Row::id).toList());
-              }
-              Executor later = again -> background.after(APPLIED_PAUSE, again);
-              return completedFuture(index)
-                  .thenComposeAsync(it -> whenApplied(it, deadlineNanos), later);
-            });
+        .thenCompose(now -> {
+          List<ClusterStatus.Row> late =
+              now.nodes().stream()
+                  .filter(row -> row.report() == null || row.report().appliedIndex() < index)
+                  .toList();
+          if (late.stream().noneMatch(ClusterStatus.Row::reachable)
+              || background.nanos() - deadlineNanos > 0) {
+            return completedFuture(late.stream().map(ClusterStatus.Row::id).toList());
+          }
+          Executor later = again -> background.after(APPLIED_PAUSE, again);
+          return completedFuture(index)
+              .thenComposeAsync(it -> whenApplied(it, deadlineNanos), later);
+        });
   }
 }

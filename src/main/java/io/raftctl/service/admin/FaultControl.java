@@ -185,12 +185,11 @@ public final class FaultControl {
 
   private static void after(Duration time, Runnable end) {
     var _ =
-        Blocking.start(
-            () -> {
-              Thread.sleep(time);
-              end.run();
-              return true;
-            });
+        Blocking.start(() -> {
+          Thread.sleep(time);
+          end.run();
+          return true;
+        });
   }
 
   private void filterPackets(boolean drops) {

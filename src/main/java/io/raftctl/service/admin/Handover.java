@@ -47,12 +47,11 @@ public final class Handover {
         .filter(Handover::canLead)
         .filter(it -> !mustBeAhead || it.status().appliedIndex() > own.status().appliedIndex())
         .max(Comparator.comparingLong(it -> it.status().lastIndex()))
-        .ifPresent(
-            target -> {
-              log.warn("hands over to node %s: this node %s".formatted(target.id(), report.text()));
-              var transfer = new NodeRequest.Transfer(new NodeId(target.id()));
-              node.request(transfer, TRANSFER_TIME_MAX, _ -> {});
-            });
+        .ifPresent(target -> {
+          log.warn("hands over to node %s: this node %s".formatted(target.id(), report.text()));
+          var transfer = new NodeRequest.Transfer(new NodeId(target.id()));
+          node.request(transfer, TRANSFER_TIME_MAX, _ -> {});
+        });
   }
 
   private static boolean canLead(NodeHealth voter) {

@@ -92,16 +92,15 @@ public final class MemberService {
       requireNoMove(requested);
     }
     return attempt(requested, timeout, cancellation)
-        .thenAccept(
-            outcome -> {
-              if (outcome instanceof Answer.Indeterminate(String reason)) {
-                String hint = "check 'raftctl member ls', or repeat the change, which is safe";
-                throw new RequestException(ErrorCode.INDETERMINATE, reason, hint);
-              }
-              if (!(outcome instanceof Answer.Done)) {
-                throw RequestException.of(outcome, clientAddresses);
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome instanceof Answer.Indeterminate(String reason)) {
+            String hint = "check 'raftctl member ls', or repeat the change, which is safe";
+            throw new RequestException(ErrorCode.INDETERMINATE, reason, hint);
+          }
+          if (!(outcome instanceof Answer.Done)) {
+            throw RequestException.of(outcome, clientAddresses);
+          }
+        });
   }
 
   /// Changes the members for a node that joins or has moved, which may ask any member.

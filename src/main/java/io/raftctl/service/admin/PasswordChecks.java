@@ -61,16 +61,15 @@ final class PasswordChecks {
   private <A> CompletableFuture<A> run(Callable<A> task) {
     CompletableFuture<A> result = new CompletableFuture<>();
     try {
-      thread.execute(
-          () -> {
-            try {
-              if (!result.isDone()) {
-                result.complete(task.call());
-              }
-            } catch (Exception failure) {
-              result.completeExceptionally(failure);
-            }
-          });
+      thread.execute(() -> {
+        try {
+          if (!result.isDone()) {
+            result.complete(task.call());
+          }
+        } catch (Exception failure) {
+          result.completeExceptionally(failure);
+        }
+      });
     } catch (RejectedExecutionException full) {
       throw new RequestException(
           ErrorCode.UNAVAILABLE, WAITING_MAX + " passwords wait for their check", "try again");

@@ -116,10 +116,8 @@ public final class TokenService {
   private TokenList tokens(List<String> late) {
     return new TokenList(
         served.node().access().all().stream()
-            .map(
-                it ->
-                    new TokenList.Token(
-                        it.id(), it.name(), it.roles(), it.prefix(), it.endMillis()))
+            .map(it ->
+                new TokenList.Token(it.id(), it.name(), it.roles(), it.prefix(), it.endMillis()))
             .toList(),
         late);
   }

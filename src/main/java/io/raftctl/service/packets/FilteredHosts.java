@@ -52,12 +52,11 @@ record FilteredHosts(
   /// @param dropped the addresses whose packets are dropped
   SortedMap<NodeId, String> open(Collection<InetAddress> dropped) {
     TreeMap<NodeId, String> open = new TreeMap<>();
-    remote.forEach(
-        (text, target) -> {
-          if (!dropped.contains(target.address())) {
-            open.put(target.peer(), text + " cannot be blocked");
-          }
-        });
+    remote.forEach((text, target) -> {
+      if (!dropped.contains(target.address())) {
+        open.put(target.peer(), text + " cannot be blocked");
+      }
+    });
     local.forEach((peer, text) -> open.put(peer, text + " is an address of this machine"));
     unknown.forEach((peer, host) -> open.put(peer, "the name " + host + " cannot be resolved"));
     return open;

@@ -77,11 +77,10 @@ final class Conflicts {
 
   /// This node and the member have the right directories.
   synchronized void resolved(NodeId member) {
-    conflicts.replaceAll(
-        (_, it) ->
-            it.shown == Shown.UNTIL_RESOLVED && it.peer.equals(member)
-                ? new Conflict(member, it.line, Shown.NEVER, it.nanos)
-                : it);
+    conflicts.replaceAll((_, it) ->
+        it.shown == Shown.UNTIL_RESOLVED && it.peer.equals(member)
+            ? new Conflict(member, it.line, Shown.NEVER, it.nanos)
+            : it);
   }
 
   synchronized void forgetOld(Configuration members) {

@@ -82,12 +82,11 @@ record Exclusion(
 
   private SortedMap<NodeId, PeerRefusal> refusals(Predicate<RefusalKind> counts) {
     SortedMap<NodeId, PeerRefusal> refusals = new TreeMap<>();
-    responses.forEach(
-        (peer, response) -> {
-          if (response.refusal() != null && counts.test(response.refusal().kind())) {
-            refusals.put(peer, response.refusal());
-          }
-        });
+    responses.forEach((peer, response) -> {
+      if (response.refusal() != null && counts.test(response.refusal().kind())) {
+        refusals.put(peer, response.refusal());
+      }
+    });
     return refusals;
   }
 }

@@ -124,12 +124,11 @@ public final class KnownMembers {
   /// node's thread.
   public void connectToFormer(Configuration earlier) {
     MemberAddresses.of(earlier, settings)
-        .forEach(
-            (node, address) -> {
-              if (transport != null && !members.containsKey(node)) {
-                transport.connectTo(node, address);
-              }
-            });
+        .forEach((node, address) -> {
+          if (transport != null && !members.containsKey(node)) {
+            transport.connectTo(node, address);
+          }
+        });
   }
 
   /// The nodes to which there are connections.
@@ -175,12 +174,11 @@ public final class KnownMembers {
   /// This node may have to ask them for their terms ([io.raftctl.raft.ReportedTerms]).
   void addressesReported(Map<NodeId, String> addresses) {
     if (transport != null) {
-      addresses.forEach(
-          (node, at) -> {
-            if (!node.equals(self) && !members.containsKey(node)) {
-              transport.connectTo(node, Address.parse(at));
-            }
-          });
+      addresses.forEach((node, at) -> {
+        if (!node.equals(self) && !members.containsKey(node)) {
+          transport.connectTo(node, Address.parse(at));
+        }
+      });
     }
   }
 }

@@ -146,9 +146,8 @@ final class Registration {
     Address address = nodes.next();
     return peers
         .introduce(address, knownMembers.own(), incarnation)
-        .handle(
-            (_, failure) ->
-                failure != null && mayRetry(status, address, RequestException.of(failure)))
+        .handle((_, failure) ->
+            failure != null && mayRetry(status, address, RequestException.of(failure)))
         .thenCompose(retries -> retries ? ask(nodes, status, incarnation) : completedFuture(null));
   }
 

@@ -81,15 +81,14 @@ public final class Candidates {
     Candidate absent = new Candidate(key, 0, lease);
     Request.Txn enter = absent.ifUnchanged(absent.put(value), Request.Range.of(KeyRange.key(key)));
     return execute(enter, Result.Txn.class)
-        .thenApply(
-            done -> {
-              KeyValue known = done.succeeded() ? null : pairs(done).getFirst();
-              long created = known == null ? done.revision() : known.createRevision();
-              return new Entry(
-                  new Candidate(absent.key, created, lease),
-                  done.revision(),
-                  known == null ? value : known.value());
-            });
+        .thenApply(done -> {
+          KeyValue known = done.succeeded() ? null : pairs(done).getFirst();
+          long created = known == null ? done.revision() : known.createRevision();
+          return new Entry(
+              new Candidate(absent.key, created, lease),
+              done.revision(),
+              known == null ? value : known.value());
+        });
   }
 
   private static List<KeyValue> pairs(Result.Txn done) {
@@ -103,39 +102,36 @@ public final class Candidates {
   /// @return a revision at which the candidate had the oldest key
   public CompletableFuture<Long> victory(Candidate candidate, String expired) {
     return awaitOlderKeys(candidate, expired)
-        .whenComplete(
-            (_, failure) -> {
-              if (failure != null || cancelled.isDone()) {
-                // If the deletion fails, the key ends with its lease.
-                var _ = store.execute(Caller.NODE, candidate.leaving(), Result.Txn.class);
-              }
-            });
+        .whenComplete((_, failure) -> {
+          if (failure != null || cancelled.isDone()) {
+            // If the deletion fails, the key ends with its lease.
+            var _ = store.execute(Caller.NODE, candidate.leaving(), Result.Txn.class);
+          }
+        });
   }
 
   private CompletableFuture<Long> awaitOlderKeys(Candidate candidate, String expired) {
     // One read shows both the own key and the newest of the older ones.
     Request.Range older = first(Request.Direction.DESCENDING, candidate.revision() - 1);
     return execute(candidate.ifUnchanged(older), Result.Txn.class)
-        .thenCompose(
-            found -> {
-              if (!found.succeeded()) {
-                throw error(expired);
-              }
-              return pairs(found).isEmpty()
-                  ? CompletableFuture.completedFuture(found.revision())
-                  : change(KeyRange.key(pairs(found).getFirst().key()), found.revision())
-                      .thenCompose(_ -> awaitOlderKeys(candidate, expired));
-            });
+        .thenCompose(found -> {
+          if (!found.succeeded()) {
+            throw error(expired);
+          }
+          return pairs(found).isEmpty()
+              ? CompletableFuture.completedFuture(found.revision())
+              : change(KeyRange.key(pairs(found).getFirst().key()), found.revision())
+                  .thenCompose(_ -> awaitOlderKeys(candidate, expired));
+        });
   }
 
   /// The oldest key, as soon as there is one.
   public CompletableFuture<Result.Range> awaitOldest() {
     return oldest()
-        .thenCompose(
-            found ->
-                found.pairs().isEmpty()
-                    ? change(keys, found.revision()).thenCompose(_ -> awaitOldest())
-                    : CompletableFuture.completedFuture(found));
+        .thenCompose(found ->
+            found.pairs().isEmpty()
+                ? change(keys, found.revision()).thenCompose(_ -> awaitOldest())
+                : CompletableFuture.completedFuture(found));
   }
 
   /// The oldest key, if there is one.
@@ -172,13 +168,12 @@ public final class Candidates {
       return CompletableFuture.failedFuture(error(gone));
     }
     return execute(candidate.ifUnchanged(candidate.put(value)), Result.Txn.class)
-        .thenApply(
-            done -> {
-              if (!done.succeeded()) {
-                throw error(gone);
-              }
-              return done.revision();
-            });
+        .thenApply(done -> {
+          if (!done.succeeded()) {
+            throw error(gone);
+          }
+          return done.revision();
+        });
   }
 
   /// Deletes the key of a candidate if it still exists.

@@ -150,11 +150,10 @@ public final class StoreService {
     }
     return saver
         .defragment()
-        .exceptionally(
-            failure -> {
-              throw new RequestException(
-                  ErrorCode.UNAVAILABLE, "cannot defragment: " + failure.getMessage(), "");
-            });
+        .exceptionally(failure -> {
+          throw new RequestException(
+              ErrorCode.UNAVAILABLE, "cannot defragment: " + failure.getMessage(), "");
+        });
   }
 
   /// The size at which this node refuses writes, for etcd's status and metrics. Without a quota,

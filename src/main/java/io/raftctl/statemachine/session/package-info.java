@@ -20,10 +20,10 @@
 /// entry of the session comes after `since`, because the entries up to there were committed before
 /// the session began. And the table keeps the **horizon**, the highest position at which an expired
 /// session was last used. If an entry `j` of a session ran, and the session expired, then `horizon
-/// >= last use >= j > since`. Conversely, an unknown session with `since >= horizon` never ran
-/// anything, so it is new; any other is refused. This also holds for a retry of the very first
-/// entry, and needs no clock, no window of a guessed size, and no limit on how long a message may
-/// be delayed.
+/// > = last use >= j > since`. Conversely, an unknown session with `since >= horizon` never ran
+/// > anything, so it is new; any other is refused. This also holds for a retry of the very first
+/// > entry, and needs no clock, no window of a guessed size, and no limit on how long a message may
+/// > be delayed.
 ///
 /// **Forgetting.** With each request, a client states the lowest sequence whose outcome it may
 /// still need. Requests below it are forgotten. If there are too many sessions or they take too

@@ -165,10 +165,9 @@ public final class Inspection implements Closeable {
           "a node that starts on it asks the others for their terms before it votes again");
     }
     return HardStateFile.damagedCopies(disk, identity.owner()).stream()
-        .map(
-            copy ->
-                "%s/%s: copy %d of the term and vote is not intact; the next start repairs it"
-                    .formatted(disk, HardStateFile.NAME, copy))
+        .map(copy ->
+            "%s/%s: copy %d of the term and vote is not intact; the next start repairs it"
+                .formatted(disk, HardStateFile.NAME, copy))
         .toList();
   }
 

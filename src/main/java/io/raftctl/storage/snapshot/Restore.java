@@ -105,11 +105,10 @@ public final class Restore {
   }
 
   private static void copy(SnapshotReader reader, SnapshotWriter writer) throws IOException {
-    reader.sections(
-        (number, data) -> {
-          try (OutputStream section = writer.section(number)) {
-            data.transferTo(section);
-          }
-        });
+    reader.sections((number, data) -> {
+      try (OutputStream section = writer.section(number)) {
+        data.transferTo(section);
+      }
+    });
   }
 }

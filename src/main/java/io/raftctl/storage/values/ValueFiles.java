@@ -181,12 +181,11 @@ public final class ValueFiles implements AutoCloseable {
   /// The sizes of the files that were released before a round, by their numbers.
   public synchronized SortedMap<Integer, Long> releasedBefore(long round) {
     SortedMap<Integer, Long> sizes = new TreeMap<>();
-    files.forEach(
-        (number, usage) -> {
-          if (usage.releasedRound < round) {
-            sizes.put(number, usage.bytes);
-          }
-        });
+    files.forEach((number, usage) -> {
+      if (usage.releasedRound < round) {
+        sizes.put(number, usage.bytes);
+      }
+    });
     return sizes;
   }
 
@@ -223,12 +222,11 @@ public final class ValueFiles implements AutoCloseable {
   }
 
   private synchronized void markUnused(Set<Integer> needed, long round) {
-    files.forEach(
-        (number, usage) -> {
-          if (usage.releasedRound < round && !needed.contains(number)) {
-            usage.unusedRound = Math.min(usage.unusedRound, round);
-          }
-        });
+    files.forEach((number, usage) -> {
+      if (usage.releasedRound < round && !needed.contains(number)) {
+        usage.unusedRound = Math.min(usage.unusedRound, round);
+      }
+    });
   }
 
   /// Marks the end of a file for [#removeUnused].
@@ -264,12 +262,11 @@ public final class ValueFiles implements AutoCloseable {
 
   private synchronized SortedMap<Integer, Usage> withUnusedEnd() {
     SortedMap<Integer, Usage> found = new TreeMap<>();
-    files.forEach(
-        (number, usage) -> {
-          if (usage.neededBytes < usage.bytes && isFree(number, usage.shortenedRound)) {
-            found.put(number, usage);
-          }
-        });
+    files.forEach((number, usage) -> {
+      if (usage.neededBytes < usage.bytes && isFree(number, usage.shortenedRound)) {
+        found.put(number, usage);
+      }
+    });
     return found;
   }
 

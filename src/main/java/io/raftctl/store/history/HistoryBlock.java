@@ -171,15 +171,13 @@ public final class HistoryBlock {
     for (LargeValues list : List.of(values.replaced(), values.unshared())) {
       list.indexesAfter(first)
           .filter(at -> isWanted.test(list.get(at)))
-          .forEach(
-              at ->
-                  byRevision
-                      .computeIfAbsent(list.revision(at), _ -> new LinkedHashSet<>())
-                      .add(list.get(at)));
+          .forEach(at ->
+              byRevision
+                  .computeIfAbsent(list.revision(at), _ -> new LinkedHashSet<>())
+                  .add(list.get(at)));
     }
-    byRevision.forEach(
-        (revision, wanted) ->
-            pairsOf(revision).filter(pair -> wanted.remove(pair.largeValue())).forEach(action));
+    byRevision.forEach((revision, wanted) ->
+        pairsOf(revision).filter(pair -> wanted.remove(pair.largeValue())).forEach(action));
   }
 
   private Stream<KeyValue> pairsOf(long revision) {

@@ -55,10 +55,9 @@ final class RangeReader {
     Stream<KeyValue> pairs = found.stream();
     if (isBounded(range)) {
       pairs =
-          pairs.filter(
-              pair ->
-                  range.modRevisions().contains(pair.modRevision())
-                      && range.createRevisions().contains(pair.createRevision()));
+          pairs.filter(pair ->
+              range.modRevisions().contains(pair.modRevision())
+                  && range.createRevisions().contains(pair.createRevision()));
     } else if (isLimitedFirst(range) && limit < Long.MAX_VALUE) {
       pairs = pairs.limit(limit + 1); // One more shows that the limit leaves out keys.
     }

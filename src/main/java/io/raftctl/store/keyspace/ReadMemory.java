@@ -37,10 +37,8 @@ public final class ReadMemory {
 
   private static long ofOldRanges(KeySpace space, List<Request.Operation> operations) {
     return operations.stream()
-        .filter(
-            it ->
-                it instanceof Request.Txn
-                    || (it instanceof Request.Range range && isOld(space, range)))
+        .filter(it ->
+            it instanceof Request.Txn || (it instanceof Request.Range range && isOld(space, range)))
         .mapToLong(it -> of(space, it))
         .sum();
   }

@@ -74,13 +74,12 @@ public record InheritedState(
   /// The environment with other values for some variables. An empty value removes a variable.
   List<String> environmentWith(Map<String, String> variables) {
     List<String> changed = new ArrayList<>(environment);
-    variables.forEach(
-        (name, value) -> {
-          changed.removeIf(it -> it.startsWith(name + "="));
-          if (!value.isEmpty()) {
-            changed.add(name + "=" + value);
-          }
-        });
+    variables.forEach((name, value) -> {
+      changed.removeIf(it -> it.startsWith(name + "="));
+      if (!value.isEmpty()) {
+        changed.add(name + "=" + value);
+      }
+    });
     return changed;
   }
 

@@ -202,17 +202,15 @@ public final class GrpcTransport implements Transport, PeerConnections, AutoClos
   private void become(SortedMap<NodeId, Lanes> next) {
     SortedMap<NodeId, Lanes> before = peers;
     peers = next;
-    io.execute(
-        () -> {
-          before.forEach(
-              (peer, lanes) -> {
-                if (!lanes.equals(next.get(peer))) {
-                  lanes.both().forEach(PeerLane::close);
-                }
-              });
-          traffic.roundTrips().retain(next.keySet()); // Closed lanes measure no more.
-          next.values().forEach(lanes -> lanes.urgent.connect());
-        });
+    io.execute(() -> {
+      before.forEach((peer, lanes) -> {
+        if (!lanes.equals(next.get(peer))) {
+          lanes.both().forEach(PeerLane::close);
+        }
+      });
+      traffic.roundTrips().retain(next.keySet()); // Closed lanes measure no more.
+      next.values().forEach(lanes -> lanes.urgent.connect());
+    });
   }
 
   @Override

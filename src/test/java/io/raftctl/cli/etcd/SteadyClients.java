@@ -63,12 +63,11 @@ final class SteadyClients implements AutoCloseable {
   SteadyClients(List<String> addresses, int keys) {
     members =
         addresses.stream()
-            .map(
-                it ->
-                    NettyChannelBuilder.forTarget(it)
-                        .usePlaintext()
-                        .maxInboundMessageSize(16 << 20)
-                        .build())
+            .map(it ->
+                NettyChannelBuilder.forTarget(it)
+                    .usePlaintext()
+                    .maxInboundMessageSize(16 << 20)
+                    .build())
             .toList();
     versions = new AtomicIntegerArray(keys);
     new SplittableRandom(1).nextBytes(noise);
@@ -133,22 +132,21 @@ final class SteadyClients implements AutoCloseable {
 
   void writeWithLease() {
     var _ =
-        retried(
-            member -> {
-              long lease =
-                  LeaseGrpc.newBlockingStub(member)
-                      .withDeadlineAfter(CALL_MAX)
-                      .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(5).build())
-                      .getID();
-              ByteString key = ByteString.copyFromUtf8(LEASED_KEYS + lease);
-              return keysAt(member)
-                  .put(
-                      PutRequest.newBuilder()
-                          .setKey(key)
-                          .setValue(value(0, 0))
-                          .setLease(lease)
-                          .build());
-            });
+        retried(member -> {
+          long lease =
+              LeaseGrpc.newBlockingStub(member)
+                  .withDeadlineAfter(CALL_MAX)
+                  .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(5).build())
+                  .getID();
+          ByteString key = ByteString.copyFromUtf8(LEASED_KEYS + lease);
+          return keysAt(member)
+              .put(
+                  PutRequest.newBuilder()
+                      .setKey(key)
+                      .setValue(value(0, 0))
+                      .setLease(lease)
+                      .build());
+        });
   }
 
   long leasedKeys() {

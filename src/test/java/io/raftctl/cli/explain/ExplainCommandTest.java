@@ -211,15 +211,14 @@ class ExplainCommandTest {
 
   private static Run live(String arguments, Reply events) throws IOException {
     try (ScriptedNode node =
-        ScriptedNode.start(
-            request ->
-                switch (request.target()) {
-                  case "GET /v1/events?follow=false" -> events;
-                  case "POST /v1/outcome" ->
-                      new Reply.Json(200, "{\"state\":\"not-applied\",\"asOf\":7}");
-                  default ->
-                      new Reply.Json(200, "{\"id\":\"1\",\"role\":\"leader\",\"commitIndex\":7}");
-                })) {
+        ScriptedNode.start(request ->
+            switch (request.target()) {
+              case "GET /v1/events?follow=false" -> events;
+              case "POST /v1/outcome" ->
+                  new Reply.Json(200, "{\"state\":\"not-applied\",\"asOf\":7}");
+              default ->
+                  new Reply.Json(200, "{\"id\":\"1\",\"role\":\"leader\",\"commitIndex\":7}");
+            })) {
       return run(Map.of("RAFTCTL_ENDPOINTS", node.endpoint().toString()), "explain " + arguments);
     }
   }

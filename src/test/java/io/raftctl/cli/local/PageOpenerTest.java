@@ -53,14 +53,12 @@ class PageOpenerTest {
   @DisabledOnOs(OS.MAC) // The default browser would open.
   void addressIsNamedWithoutABrowser() {
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(
-            () ->
-                new PageOpener(Map.of("BROWSER", "false")) // No DISPLAY.
-                    .open(ADDRESS))
-        .satisfies(
-            e ->
-                assertThat(e.problem().hint())
-                    .contains("open " + ADDRESS, "ssh -L 9001:127.0.0.1:9001 HOST"));
+        .isThrownBy(() ->
+            new PageOpener(Map.of("BROWSER", "false")) // No DISPLAY.
+                .open(ADDRESS))
+        .satisfies(e ->
+            assertThat(e.problem().hint())
+                .contains("open " + ADDRESS, "ssh -L 9001:127.0.0.1:9001 HOST"));
   }
 
   /// A snap cannot read hidden folders of the home directory.

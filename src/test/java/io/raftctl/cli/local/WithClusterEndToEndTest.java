@@ -260,17 +260,16 @@ class WithClusterEndToEndTest {
   void clustersThatStartAtOnceGetDifferentPorts() throws Exception {
     List<Order> orders =
         Stream.of("a", "b", "c", "d")
-            .map(
-                it ->
-                    order(
-                            "-n",
-                            "1",
-                            "--",
-                            "sh",
-                            "-c",
-                            "\"$RAFTCTL\" put k " + it + "; \"$RAFTCTL\" get k")
-                        .with("XDG_STATE_HOME", folder.resolve(it).toString())
-                        .with("RAFTCTL_BASE_PORT", ""))
+            .map(it ->
+                order(
+                        "-n",
+                        "1",
+                        "--",
+                        "sh",
+                        "-c",
+                        "\"$RAFTCTL\" put k " + it + "; \"$RAFTCTL\" get k")
+                    .with("XDG_STATE_HOME", folder.resolve(it).toString())
+                    .with("RAFTCTL_BASE_PORT", ""))
             .toList();
 
     assertThat(ProcessRun.all(orders))

@@ -139,14 +139,13 @@ class LifecycleEndToEndTest {
     grow();
     AtomicBoolean isOver = new AtomicBoolean();
     FutureTask<Integer> loop =
-        new FutureTask<>(
-            () -> {
-              int count = 0;
-              while (!isOver.get()) {
-                shell.assertOk(++count + "\n", "submit", "incr", "count", "--timeout=1m");
-              }
-              return count;
-            });
+        new FutureTask<>(() -> {
+          int count = 0;
+          while (!isOver.get()) {
+            shell.assertOk(++count + "\n", "submit", "incr", "count", "--timeout=1m");
+          }
+          return count;
+        });
     Thread.ofPlatform().daemon().start(loop);
 
     try {

@@ -35,16 +35,15 @@ class MemberCommandTest {
 
   /// Node 4 never catches up.
   private static ScriptedNode leader() throws IOException {
-    return ScriptedNode.leader(
-        request ->
-            switch (request.target()) {
-              case "GET /v1/cluster" -> new Reply.Json(200, CLUSTER);
-              case "POST /v1/members" ->
-                  request.body().getString("promote", "").isEmpty()
-                      ? new Reply.Json(200, MEMBERS)
-                      : error(503, "unavailable");
-              default -> new Reply.Json(200, MEMBERS);
-            });
+    return ScriptedNode.leader(request ->
+        switch (request.target()) {
+          case "GET /v1/cluster" -> new Reply.Json(200, CLUSTER);
+          case "POST /v1/members" ->
+              request.body().getString("promote", "").isEmpty()
+                  ? new Reply.Json(200, MEMBERS)
+                  : error(503, "unavailable");
+          default -> new Reply.Json(200, MEMBERS);
+        });
   }
 
   private static Run replace(ScriptedNode leader, String old, String newcomer) {

@@ -31,11 +31,10 @@ class WaitCommandTest {
   private static Run await(String... words) throws IOException {
     AtomicInteger requests = new AtomicInteger();
     try (ScriptedNode node =
-        ScriptedNode.start(
-            _ -> {
-              int count = requests.incrementAndGet();
-              return new Reply.Json(200, cluster(count > 2 ? "\"1\"" : "null", count > 4 ? 7 : 5));
-            })) {
+        ScriptedNode.start(_ -> {
+          int count = requests.incrementAndGet();
+          return new Reply.Json(200, cluster(count > 2 ? "\"1\"" : "null", count > 4 ? 7 : 5));
+        })) {
       return new Shell(Map.of("RAFTCTL_ENDPOINTS", node.endpoint().toString())).run(words);
     }
   }

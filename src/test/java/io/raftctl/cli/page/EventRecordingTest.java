@@ -164,10 +164,9 @@ class EventRecordingTest {
     assertThat(events)
         .filteredOn(it -> at(it) < 100 * SECOND && it.contains("'node':'1'"))
         .hasSizeBetween(99, 115)
-        .allSatisfy(
-            it ->
-                assertThat(Long.parseLong(it.replaceAll(".*'last':([0-9]+).*", "$1")))
-                    .isBetween(at(it) * 10 / SECOND - 2, at(it) * 10 / SECOND));
+        .allSatisfy(it ->
+            assertThat(Long.parseLong(it.replaceAll(".*'last':([0-9]+).*", "$1")))
+                .isBetween(at(it) * 10 / SECOND - 2, at(it) * 10 / SECOND));
   }
 
   @Test

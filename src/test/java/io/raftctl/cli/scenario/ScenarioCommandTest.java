@@ -395,16 +395,15 @@ class ScenarioCommandTest {
   void processesGetTheLinesAsInput() throws Exception {
     List<String> received = new ArrayList<>();
     ScenarioCommand command =
-        new ScenarioCommand(
-            (report, words) -> {
-              received.add(String.join(" ", words));
-              received.add(report.console().inputName());
-              received.addAll(
-                  new BufferedReader(new InputStreamReader(report.console().in(), UTF_8))
-                      .lines()
-                      .toList());
-              return ExitCode.DONE;
-            });
+        new ScenarioCommand((report, words) -> {
+          received.add(String.join(" ", words));
+          received.add(report.console().inputName());
+          received.addAll(
+              new BufferedReader(new InputStreamReader(report.console().in(), UTF_8))
+                  .lines()
+                  .toList());
+          return ExitCode.DONE;
+        });
     Files.writeString(folder.resolve("mine.raft"), "wait leader\nstatus\n");
     new CommandLine(command.spec("scenario")).parseArgs("run", "mine.raft", "--processes");
     Console console =

@@ -294,13 +294,12 @@ class KeyCommandsTest {
     JsonObject done = JsonObject.builder().value("index", 7).value("ok", true).done();
     done.put("reply", new Result.Put(6, null).reply().text());
     try (ScriptedNode node =
-        ScriptedNode.leader(
-            request ->
-                new Reply.Json(
-                    200,
-                    request.target().startsWith("POST /v3/")
-                        ? "{\"header\":{\"revision\":\"5\"}}"
-                        : JsonWriter.string(done)))) {
+        ScriptedNode.leader(request ->
+            new Reply.Json(
+                200,
+                request.target().startsWith("POST /v3/")
+                    ? "{\"header\":{\"revision\":\"5\"}}"
+                    : JsonWriter.string(done)))) {
       Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
 
       assertThat(shell.run("put", "k", "v", "--ttl", "30s")).isEqualTo(done("OK\n"));
@@ -329,11 +328,10 @@ class KeyCommandsTest {
   @Test
   void programBehindExecGetsNoRequestOfTheStore() throws IOException {
     try (ScriptedNode node =
-        ScriptedNode.leader(
-            request ->
-                request.target().startsWith("POST /v3/")
-                    ? ScriptedNode.error(404, "not-found")
-                    : ScriptedNode.done("�"))) {
+        ScriptedNode.leader(request ->
+            request.target().startsWith("POST /v3/")
+                ? ScriptedNode.error(404, "not-found")
+                : ScriptedNode.done("�"))) {
       Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
 
       assertThat(shell.run("put", "k", "v", "--if-absent").err())
@@ -352,9 +350,8 @@ class KeyCommandsTest {
             "{\"code\":14,\"message\":\"etcdserver: not capable: nodes [2] run an earlier"
                 + " release of raftctl; upgrade them\"}");
     try (ScriptedNode node =
-        ScriptedNode.leader(
-            request ->
-                request.target().startsWith("POST /v3/") ? refusal : ScriptedNode.done("\uFFFD"))) {
+        ScriptedNode.leader(request ->
+            request.target().startsWith("POST /v3/") ? refusal : ScriptedNode.done("\uFFFD"))) {
       Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
 
       assertThat(shell.run("get", "k")).isEqualTo(done("\uFFFD\n"));
@@ -375,11 +372,10 @@ class KeyCommandsTest {
   @Test
   void repeatedWriteKeepsItsRequestId() throws IOException {
     try (ScriptedNode node =
-        ScriptedNode.leader(
-            request ->
-                request.target().startsWith("POST /v3/")
-                    ? new Reply.Json(200, "{\"header\":{\"revision\":\"5\"}}")
-                    : new Reply.Close())) {
+        ScriptedNode.leader(request ->
+            request.target().startsWith("POST /v3/")
+                ? new Reply.Json(200, "{\"header\":{\"revision\":\"5\"}}")
+                : new Reply.Close())) {
       Run run =
           new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()))
               .run("put", "k", "v", "--if-absent", "--timeout", "1s");

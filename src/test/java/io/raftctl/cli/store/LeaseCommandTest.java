@@ -19,14 +19,13 @@ class LeaseCommandTest {
     Thread user = Thread.currentThread();
     AtomicInteger renewals = new AtomicInteger();
     try (ScriptedNode node =
-        ScriptedNode.leader(
-            _ -> {
-              if (renewals.getAndIncrement() == 0) {
-                return new Reply.Json(200, "{\"result\":{\"ID\":\"7\",\"TTL\":\"3\"}}");
-              }
-              user.interrupt();
-              return new Reply.Silence();
-            })) {
+        ScriptedNode.leader(_ -> {
+          if (renewals.getAndIncrement() == 0) {
+            return new Reply.Json(200, "{\"result\":{\"ID\":\"7\",\"TTL\":\"3\"}}");
+          }
+          user.interrupt();
+          return new Reply.Silence();
+        })) {
       Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
       Run run = shell.run("lease", "keepalive", "7");
 

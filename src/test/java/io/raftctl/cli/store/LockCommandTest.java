@@ -94,16 +94,8 @@ class LockCommandTest {
   @Test
   void busyLockHasItsOwnExitCode() {
     CompletableFuture<End> holder =
-        start(
-            () ->
-                lock(
-                    "busy",
-                    "--wait",
-                    "0s",
-                    "--",
-                    "sh",
-                    "-c",
-                    "mkfifo busy.fifo; read _ <busy.fifo"));
+        start(() ->
+            lock("busy", "--wait", "0s", "--", "sh", "-c", "mkfifo busy.fifo; read _ <busy.fifo"));
     awaitFile("busy.fifo");
 
     assertThat(lock("busy", "--wait", "0s", "--", "true").code()).isEqualTo(1);
@@ -126,15 +118,14 @@ class LockCommandTest {
   @Test
   void oneCommandRunsAtATime() throws Exception {
     CompletableFuture<End> first =
-        start(
-            () ->
-                lock(
-                    "b",
-                    "--",
-                    "sh",
-                    "-c",
-                    "echo $RAFTCTL_FENCE >b1; until [ -e b-go ]; do sleep 0.05; done; touch"
-                        + " b1-end"));
+        start(() ->
+            lock(
+                "b",
+                "--",
+                "sh",
+                "-c",
+                "echo $RAFTCTL_FENCE >b1; until [ -e b-go ]; do sleep 0.05; done; touch"
+                    + " b1-end"));
     awaitFile("b1");
     assertThat(lock("b", "--wait", "300ms", "--", "touch", "b-never"))
         .isEqualTo(
@@ -162,18 +153,17 @@ class LockCommandTest {
         "trap 'kill $!; exit 7' TERM; sleep 60 & echo $! >NAME; until [ -e NAME-go ]; do"
             + " sleep 0.05; done; kill $!";
     CompletableFuture<End> run =
-        start(
-            () ->
-                lock(
-                    name,
-                    "--ttl",
-                    "2s",
-                    "--on-lost",
-                    action,
-                    "--",
-                    "sh",
-                    "-c",
-                    script.replace("NAME", name)));
+        start(() ->
+            lock(
+                name,
+                "--ttl",
+                "2s",
+                "--on-lost",
+                action,
+                "--",
+                "sh",
+                "-c",
+                script.replace("NAME", name)));
     awaitFile(name);
     Await.until("the id of the child is known", () -> !file(name).isEmpty());
     ProcessHandle child = ProcessHandle.of(Long.parseLong(file(name))).orElseThrow();
@@ -212,28 +202,16 @@ class LockCommandTest {
     CountDownLatch watching = new CountDownLatch(1);
     try (HttpClient http = HttpClient.newHttpClient();
         ScriptedNode node =
-            ScriptedNode.start(
-                request -> {
-                  if (request.target().endsWith("/watch")) {
-                    watching.countDown();
-                  }
-                  return forward(http, address, request);
-                })) {
+            ScriptedNode.start(request -> {
+              if (request.target().endsWith("/watch")) {
+                watching.countDown();
+              }
+              return forward(http, address, request);
+            })) {
       String endpoint = node.endpoint().toString();
       CompletableFuture<End> run =
-          start(
-              () ->
-                  lock(
-                      "o",
-                      "-e",
-                      endpoint,
-                      "--timeout",
-                      "10m",
-                      "--ttl",
-                      "3s",
-                      "--",
-                      "sleep",
-                      "600"));
+          start(() ->
+              lock("o", "-e", endpoint, "--timeout", "10m", "--ttl", "3s", "--", "sleep", "600"));
       watching.await();
       store.shell.run("del", "o/", "--prefix");
 
@@ -252,19 +230,18 @@ class LockCommandTest {
     CompletableFuture<Void> lost = new CompletableFuture<>();
     try (HttpClient http = HttpClient.newHttpClient();
         ScriptedNode node =
-            ScriptedNode.start(
-                request -> {
-                  if (request.target().endsWith("/watch") && watching.getCount() > 0) {
-                    watching.countDown();
-                    lost.join();
-                    return new Reply.Json(
-                        200, "{\"result\":{\"canceled\":true,\"compact_revision\":\"9999\"}}\n");
-                  }
-                  if (request.target().endsWith("/keepalive") && !lost.isDone()) {
-                    return new Reply.Close();
-                  }
-                  return forward(http, address, request);
-                })) {
+            ScriptedNode.start(request -> {
+              if (request.target().endsWith("/watch") && watching.getCount() > 0) {
+                watching.countDown();
+                lost.join();
+                return new Reply.Json(
+                    200, "{\"result\":{\"canceled\":true,\"compact_revision\":\"9999\"}}\n");
+              }
+              if (request.target().endsWith("/keepalive") && !lost.isDone()) {
+                return new Reply.Close();
+              }
+              return forward(http, address, request);
+            })) {
       String[] words = {
         "s",
         "-e",
@@ -311,19 +288,18 @@ class LockCommandTest {
     String name = "q" + action.length();
     String script = "[ ! -e NAME ] || exit 9; touch NAME; exec sleep 600".replace("NAME", name);
     CompletableFuture<End> run =
-        start(
-            () ->
-                run(
-                    ElectCommand::new,
-                    name,
-                    "--ttl",
-                    "1h",
-                    "--on-lost",
-                    action,
-                    "--",
-                    "sh",
-                    "-c",
-                    script));
+        start(() ->
+            run(
+                ElectCommand::new,
+                name,
+                "--ttl",
+                "1h",
+                "--on-lost",
+                action,
+                "--",
+                "sh",
+                "-c",
+                script));
     awaitFile(name);
     String lease = keys(name + "/").getFirst().substring(name.length() + 1);
     store.shell.run("del", name + "/", "--prefix");
@@ -353,14 +329,13 @@ class LockCommandTest {
         "trap 'touch m-lost; sleep 0.2; exit 7' TERM; touch m; while :; do sleep 0.05; done";
     try (HttpClient http = HttpClient.newHttpClient();
         ScriptedNode node =
-            ScriptedNode.start(
-                request -> {
-                  Reply reply = forward(http, address, request);
-                  if (request.target().endsWith("/lease/keepalive")) {
-                    awaitFile("m-lost");
-                  }
-                  return reply;
-                })) {
+            ScriptedNode.start(request -> {
+              Reply reply = forward(http, address, request);
+              if (request.target().endsWith("/lease/keepalive")) {
+                awaitFile("m-lost");
+              }
+              return reply;
+            })) {
       String[] words = {"m", "-e", node.endpoint().toString(), "--ttl", "2s"};
       String[] command = {"--on-lost", "signal:TERM", "--", "sh", "-c", script};
       assertThat(lock(Stream.of(words, command).flatMap(Stream::of).toArray(String[]::new)))
@@ -514,17 +489,16 @@ class LockCommandTest {
   @Test
   void leaderIsObserved() throws Exception {
     CompletableFuture<End> leader =
-        start(
-            () ->
-                run(
-                    ElectCommand::new,
-                    "e",
-                    "--value",
-                    "host-1",
-                    "--",
-                    "sh",
-                    "-c",
-                    "touch e1; until [ -e e-go ]; do sleep 0.05; done; exit 5"));
+        start(() ->
+            run(
+                ElectCommand::new,
+                "e",
+                "--value",
+                "host-1",
+                "--",
+                "sh",
+                "-c",
+                "touch e1; until [ -e e-go ]; do sleep 0.05; done; exit 5"));
     awaitFile("e1");
 
     assertThat(store.shell.firstLines(1, "elect", "e", "--observe")).isEqualTo("host-1\n");

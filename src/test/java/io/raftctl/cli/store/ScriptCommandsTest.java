@@ -169,18 +169,17 @@ class ScriptCommandsTest {
   void watchBeginsWithTheValuesAndRunsOnceForATransaction() throws IOException {
     run("put c/a 1");
     CompletableFuture<Run> watch =
-        inBackground(
-            () ->
-                store.shell.run(
-                    "watch",
-                    "c/",
-                    "--prefix",
-                    "--initial",
-                    "--batch",
-                    "--",
-                    "sh",
-                    "-c",
-                    "grep -c put >>counts"));
+        inBackground(() ->
+            store.shell.run(
+                "watch",
+                "c/",
+                "--prefix",
+                "--initial",
+                "--batch",
+                "--",
+                "sh",
+                "-c",
+                "grep -c put >>counts"));
     Await.until("the command has run", () -> Files.exists(folder.resolve("counts")));
 
     store.shell.reading("a=2\nb=2\nc=2\n").run("import", "--prefix", "c/");

@@ -54,19 +54,10 @@ class WatchCommandTest {
     Run[] run = new Run[1];
     Thread watch =
         Thread.ofVirtual()
-            .start(
-                () ->
-                    run[0] =
-                        store.shell.run(
-                            "watch",
-                            "w/",
-                            "--prefix",
-                            "--from",
-                            "" + first,
-                            "--",
-                            "sh",
-                            "-c",
-                            script));
+            .start(() ->
+                run[0] =
+                    store.shell.run(
+                        "watch", "w/", "--prefix", "--from", "" + first, "--", "sh", "-c", script));
     Await.until("the first change is there", () -> Files.exists(folder.resolve("log")));
     Files.write(folder.resolve("bytes"), new byte[] {0});
     store.shell.run("put", "w/b", "--file", "bytes");

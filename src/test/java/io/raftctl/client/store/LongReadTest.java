@@ -138,11 +138,10 @@ class LongReadTest {
   void revisionThatIsCompactedMeanwhileMayBeReadAgain() throws Exception {
     String compacted = "etcdserver: mvcc: required revision has been compacted";
     try (ScriptedNode node =
-        node(
-            request ->
-                request.getString("revision").equals("7")
-                    ? new Reply.Json(400, "{\"code\":11,\"message\":\"" + compacted + "\"}")
-                    : twoAtMost(request))) {
+        node(request ->
+            request.getString("revision").equals("7")
+                ? new Reply.Json(400, "{\"code\":11,\"message\":\"" + compacted + "\"}")
+                : twoAtMost(request))) {
       StoreClient client = client(node);
       Problem problem =
           catchThrowableOfType(ClusterException.class, () -> client.read(ALL, false)).problem();

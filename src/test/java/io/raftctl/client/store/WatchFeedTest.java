@@ -102,14 +102,13 @@ class WatchFeedTest {
     Reply first = new Reply.Continued(progress(6), refused, progress(9));
     AtomicInteger watches = new AtomicInteger();
     try (ScriptedNode node =
-            ScriptedNode.leader(
-                _ -> {
-                  if (watches.incrementAndGet() == 1) {
-                    return first;
-                  }
-                  refused.countDown();
-                  return new Reply.Unfinished(created(9) + COMPACTED);
-                });
+            ScriptedNode.leader(_ -> {
+              if (watches.incrementAndGet() == 1) {
+                return first;
+              }
+              refused.countDown();
+              return new Reply.Unfinished(created(9) + COMPACTED);
+            });
         WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(6);
       assertThat(feed.take().revision()).isEqualTo(9);
@@ -122,10 +121,9 @@ class WatchFeedTest {
   void compactionThatTheOldConnectionDoesNotReportEndsTheFeed() throws Exception {
     AtomicInteger watches = new AtomicInteger();
     try (ScriptedNode node =
-            ScriptedNode.leader(
-                _ ->
-                    new Reply.Unfinished(
-                        watches.incrementAndGet() == 1 ? progress(6) : created(9) + COMPACTED));
+            ScriptedNode.leader(_ ->
+                new Reply.Unfinished(
+                    watches.incrementAndGet() == 1 ? progress(6) : created(9) + COMPACTED));
         WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(6);
       assertThat(catchThrowableOfType(ClusterException.class, feed::take).problem().message())

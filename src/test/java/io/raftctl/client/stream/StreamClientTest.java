@@ -94,11 +94,10 @@ class StreamClientTest {
   @Test
   void requestsOfABrokenStreamKeepTheirIds() throws IOException {
     try (ScriptedStreamNode node =
-            new ScriptedStreamNode(
-                it ->
-                    it.stream() > 0
-                        ? Answer.DONE
-                        : it.sequence() == 3 ? Answer.BREAK : Answer.SILENCE);
+            new ScriptedStreamNode(it ->
+                it.stream() > 0
+                    ? Answer.DONE
+                    : it.sequence() == 3 ? Answer.BREAK : Answer.SILENCE);
         StreamClient client = client(node.endpoint(), TIMEOUT)) {
       assertThat(outcomes(submit(client, 3))).allMatch(Outcome.Done.class::isInstance);
 
@@ -115,12 +114,11 @@ class StreamClientTest {
     try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.DENY);
         StreamClient client = client(node.endpoint(), TIMEOUT)) {
       assertThat(outcomes(submit(client, 3)))
-          .allSatisfy(
-              it -> {
-                assertThat(it).isInstanceOf(Outcome.NotApplied.class);
-                assertThat(((Outcome.NotApplied) it).problem())
-                    .isEqualTo(new Problem(ErrorCode.DENIED, "no role", "get one"));
-              });
+          .allSatisfy(it -> {
+            assertThat(it).isInstanceOf(Outcome.NotApplied.class);
+            assertThat(((Outcome.NotApplied) it).problem())
+                .isEqualTo(new Problem(ErrorCode.DENIED, "no role", "get one"));
+          });
     }
   }
 
@@ -285,11 +283,10 @@ class StreamClientTest {
     AtomicInteger asked = new AtomicInteger();
     try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.DONE);
         ScriptedNode pausedOnce =
-            ScriptedNode.start(
-                request ->
-                    request.target().equals(ScriptedNode.GRPC) && asked.getAndIncrement() == 0
-                        ? new ScriptedNode.Reply.Silence()
-                        : node.asLeader(request));
+            ScriptedNode.start(request ->
+                request.target().equals(ScriptedNode.GRPC) && asked.getAndIncrement() == 0
+                    ? new ScriptedNode.Reply.Silence()
+                    : node.asLeader(request));
         StreamClient client = client(pausedOnce.endpoint(), TIMEOUT)) {
       assertThat(outcomes(submit(client, 1)).getFirst()).isInstanceOf(Outcome.Done.class);
       assertThat(asked).hasValueGreaterThan(1);

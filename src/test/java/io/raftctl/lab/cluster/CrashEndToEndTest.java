@@ -186,11 +186,8 @@ class CrashEndToEndTest {
         first = lines;
         log.stream()
             .filter(entry -> entry.kind().equals(LogEntry.COMMAND))
-            .forEach(
-                entry ->
-                    places
-                        .computeIfAbsent(entry.text(), key -> new ArrayList<>())
-                        .add(entry.index()));
+            .forEach(entry ->
+                places.computeIfAbsent(entry.text(), key -> new ArrayList<>()).add(entry.index()));
       }
       assertThat(lines).isEqualTo(first);
     }

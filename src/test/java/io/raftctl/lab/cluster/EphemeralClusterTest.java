@@ -64,13 +64,12 @@ class EphemeralClusterTest {
                 + ShellNode.readyThenWaiting().script());
     AtomicBoolean ended = new AtomicBoolean();
     FutureTask<Boolean> other =
-        new FutureTask<>(
-            () -> {
-              while (!ended.get()) {
-                registry.list();
-              }
-              return true;
-            });
+        new FutureTask<>(() -> {
+          while (!ended.get()) {
+            registry.list();
+          }
+          return true;
+        });
     try (LocalCluster cluster =
         LocalCluster.start(plan, registry, failing, ClusterPreparation.NONE)) {
       NodeProcess node = cluster.nodes().getFirst();

@@ -161,9 +161,8 @@ class LocalClusterTest {
     ClusterPreparation nonsense =
         it -> new ClusterDirectory(it.directory()).writeProgram("no-such-program -l", "lines");
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(
-            () ->
-                LocalCluster.start(plan("demo"), registry, ShellNode.readyThenWaiting(), nonsense))
+        .isThrownBy(() ->
+            LocalCluster.start(plan("demo"), registry, ShellNode.readyThenWaiting(), nonsense))
         .withMessageContainingAll("'no-such-program -l' cannot be run", "not found");
     assertThat(registry.find("demo")).isEmpty();
     assertThat(folder.resolve("demo")).doesNotExist();
@@ -179,9 +178,8 @@ class LocalClusterTest {
     ClusterPreparation nonsense =
         it -> new ClusterDirectory(it.directory()).writeProgram(command, "lines");
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(
-            () ->
-                LocalCluster.start(plan("demo"), registry, ShellNode.readyThenWaiting(), nonsense))
+        .isThrownBy(() ->
+            LocalCluster.start(plan("demo"), registry, ShellNode.readyThenWaiting(), nonsense))
         .withMessageContainingAll("cannot be run", reason);
   }
 

@@ -65,11 +65,10 @@ final class WritingClients implements AutoCloseable {
       case Outcome.NotApplied _ -> notApplied.add(command);
       case Outcome.Indeterminate _ -> unknown.add(command);
     }
-    AFTER_A_PAUSE.execute(
-        () -> {
-          if (!stopped) {
-            next();
-          }
-        });
+    AFTER_A_PAUSE.execute(() -> {
+      if (!stopped) {
+        next();
+      }
+    });
   }
 }

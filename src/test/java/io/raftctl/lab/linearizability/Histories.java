@@ -68,9 +68,8 @@ public final class Histories {
   /// The same operations, but each completed read returns a list with up to three elements.
   public static List<Operation> withLists(RandomGenerator random, List<Operation> operations) {
     return operations.stream()
-        .map(
-            it ->
-                it.function() == Function.GET && it.result() == Result.DONE ? list(random, it) : it)
+        .map(it ->
+            it.function() == Function.GET && it.result() == Result.DONE ? list(random, it) : it)
         .toList();
   }
 

@@ -169,12 +169,11 @@ final class MergedEvents extends RunEvents {
     }
     world.observe().answers().stream()
         .limit(1)
-        .forEach(
-            report -> {
-              TreeSet<String> expected = new TreeSet<>(report.blockedLinks());
-              expected.removeIf(link -> !fold.nodes.containsKey(link.split(">", 2)[0]));
-              assertThat(cutLinks()).isEqualTo(expected);
-            });
+        .forEach(report -> {
+          TreeSet<String> expected = new TreeSet<>(report.blockedLinks());
+          expected.removeIf(link -> !fold.nodes.containsKey(link.split(">", 2)[0]));
+          assertThat(cutLinks()).isEqualTo(expected);
+        });
   }
 
   private Set<String> cutLinks() {

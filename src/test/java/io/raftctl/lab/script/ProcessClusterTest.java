@@ -199,12 +199,11 @@ class ProcessClusterTest {
       Thread prompt = Thread.currentThread();
       Thread person =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    Await.until("it stops", () -> Files.readString(log).equals("stopping\n"));
-                    prompt.interrupt();
-                    assertThat(ready.delete()).isTrue();
-                  });
+              .start(() -> {
+                Await.until("it stops", () -> Files.readString(log).equals("stopping\n"));
+                prompt.interrupt();
+                assertThat(ready.delete()).isTrue();
+              });
       runner(slow).run("restart 1");
       assertThat(Thread.interrupted()).as("still interrupted").isTrue();
       person.join();

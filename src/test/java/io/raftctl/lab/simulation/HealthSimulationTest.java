@@ -178,11 +178,10 @@ class HealthSimulationTest {
       case ISOLATE ->
           world.begun().stream()
               .filter(peer -> !peer.equals(id))
-              .forEach(
-                  peer -> {
-                    network.cut(id, peer);
-                    network.cut(peer, id);
-                  });
+              .forEach(peer -> {
+                network.cut(id, peer);
+                network.cut(peer, id);
+              });
       case CUT_ONE_WAY -> network.cut(id, other);
       case LOSE_LARGE_MESSAGES -> network.loseBulkTo(id);
       case HANG_DISK ->
@@ -191,11 +190,9 @@ class HealthSimulationTest {
       case FILL_HEAP -> world.perform(new Action.Memory(id, id.equals(other) ? 70 : 95));
       case ALARM ->
           running()
-              .forEach(
-                  node -> {
-                    var _ =
-                        node.store().execute(Caller.NODE, new Request.Alarm(1, true), Result.class);
-                  });
+              .forEach(node -> {
+                var _ = node.store().execute(Caller.NODE, new Request.Alarm(1, true), Result.class);
+              });
     }
   }
 

@@ -105,11 +105,10 @@ class SimulationTest {
         .as("seeds with blocks")
         .isGreaterThan(SEEDS / 2);
     least()
-        .forEach(
-            (mark, least) ->
-                all.assertThat(runs.stream().mapToLong(run -> run.coverage.count(mark)).sum())
-                    .as(mark.word())
-                    .isGreaterThanOrEqualTo(least));
+        .forEach((mark, least) ->
+            all.assertThat(runs.stream().mapToLong(run -> run.coverage.count(mark)).sum())
+                .as(mark.word())
+                .isGreaterThanOrEqualTo(least));
     all.assertAll();
   }
 
@@ -179,14 +178,12 @@ class SimulationTest {
     @Test
     void sessionThatForgetsRequests() {
       assertFound(
-          Bugs.onCommands(
-              (once, _) -> {
-                RequestHeader header = once.header();
-                long next = once.id().sequence() + 1;
-                return new SessionCommand.Once(
-                    new RequestHeader(once.id(), header.since(), next, header.after()),
-                    once.command());
-              }),
+          Bugs.onCommands((once, _) -> {
+            RequestHeader header = once.header();
+            long next = once.id().sequence() + 1;
+            return new SessionCommand.Once(
+                new RequestHeader(once.id(), header.since(), next, header.after()), once.command());
+          }),
           world -> world.core().sessions().equals(SessionLimits.DEFAULT),
           "sessions:");
     }
@@ -239,11 +236,10 @@ class SimulationTest {
     @LongRun
     void leaderWithAHangingDisk() {
       assertFound(
-          Bugs.onMessages(
-              message ->
-                  message instanceof Message.TimeoutNow word
-                      ? new Message.VoteReply(word.from(), word.to(), word.term(), false)
-                      : message),
+          Bugs.onMessages(message ->
+              message instanceof Message.TimeoutNow word
+                  ? new Message.VoteReply(word.from(), word.to(), word.term(), false)
+                  : message),
           config ->
               config.has(FaultConfig.HANGING_DISKS) && config.isConnected() && config.nodes() > 2,
           "liveness:");
@@ -264,14 +260,12 @@ class SimulationTest {
     @LongRun
     void reopenedSession() {
       assertFound(
-          Bugs.onCommands(
-              (once, commitIndex) -> {
-                RequestHeader header = once.header();
-                return new SessionCommand.Once(
-                    new RequestHeader(
-                        once.id(), commitIndex, header.settledBelow(), header.after()),
-                    once.command());
-              }),
+          Bugs.onCommands((once, commitIndex) -> {
+            RequestHeader header = once.header();
+            return new SessionCommand.Once(
+                new RequestHeader(once.id(), commitIndex, header.settledBelow(), header.after()),
+                once.command());
+          }),
           _ -> true,
           "once:");
     }
@@ -280,11 +274,9 @@ class SimulationTest {
     void brokenOrderOfAClient() {
       assertThat(
               firstFailure(
-                  Bugs.onCommands(
-                      (once, _) ->
-                          new SessionCommand.Once(
-                              RequestHeader.first(once.id(), once.header().since()),
-                              once.command()))))
+                  Bugs.onCommands((once, _) ->
+                      new SessionCommand.Once(
+                          RequestHeader.first(once.id(), once.header().since()), once.command()))))
           .contains("order:");
     }
 

@@ -87,10 +87,9 @@ class RemoteTargetTest {
         .formatted(
             cluster,
             roles.keySet().stream()
-                .map(
-                    id ->
-                        "{\"id\":\"%s\",\"address\":\"%s\",\"role\":\"%s\"}"
-                            .formatted(id, nodes.get(id).endpoint(), roles.get(id)))
+                .map(id ->
+                    "{\"id\":\"%s\",\"address\":\"%s\",\"role\":\"%s\"}"
+                        .formatted(id, nodes.get(id).endpoint(), roles.get(id)))
                 .collect(Collectors.joining(",")));
   }
 

@@ -72,11 +72,10 @@ class TortureElsewhereEndToEndTest {
   private void assertNothingIsBroken() {
     for (int i = 0; i < 3; i++) {
       assertThat(PROBE.status(listen.get(i)))
-          .hasValueSatisfying(
-              it -> {
-                assertThat(it.blocked()).isFalse();
-                assertThat(it.blockedLinks()).isEmpty();
-              });
+          .hasValueSatisfying(it -> {
+            assertThat(it.blocked()).isFalse();
+            assertThat(it.blockedLinks()).isEmpty();
+          });
     }
   }
 

@@ -72,12 +72,11 @@ class TortureEndToEndTest {
     assertThat(json.isNull("violation")).isTrue();
     assertThat(json.getArray("rounds"))
         .hasSameSizeAs(FAULTS)
-        .allSatisfy(
-            round -> {
-              assertThat(((JsonObject) round).getLong("effects")).isPositive();
-              assertThat(((JsonObject) round).getLong("acknowledged")).isGreaterThan(40);
-              assertThat(((JsonObject) round).getLong("operations")).isGreaterThan(10);
-            })
+        .allSatisfy(round -> {
+          assertThat(((JsonObject) round).getLong("effects")).isPositive();
+          assertThat(((JsonObject) round).getLong("acknowledged")).isGreaterThan(40);
+          assertThat(((JsonObject) round).getLong("operations")).isGreaterThan(10);
+        })
         .extracting(round -> ((JsonObject) round).getString("nemesis"))
         .containsExactlyInAnyOrderElementsOf(FAULTS);
     try (Stream<Path> left = Files.list(folder)) {

@@ -64,20 +64,19 @@ class TortureTest {
       return new Observation(
           new TreeSet<>(List.of("1", "2", "3")),
           answering.stream()
-              .map(
-                  id ->
-                      new NodeReport(
-                          id,
-                          NodeRole.FOLLOWER,
-                          2,
-                          "1",
-                          7,
-                          7,
-                          7,
-                          2,
-                          false,
-                          Set.of(),
-                          NodeReport.Details.NONE))
+              .map(id ->
+                  new NodeReport(
+                      id,
+                      NodeRole.FOLLOWER,
+                      2,
+                      "1",
+                      7,
+                      7,
+                      7,
+                      2,
+                      false,
+                      Set.of(),
+                      NodeReport.Details.NONE))
               .toList());
     }
 

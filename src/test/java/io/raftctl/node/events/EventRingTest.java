@@ -43,13 +43,12 @@ class EventRingTest {
     AtomicBoolean ended = new AtomicBoolean();
     Thread writer =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  for (long number = 1; number <= 200_000; number++) {
-                    add(number);
-                  }
-                  ended.set(true);
-                });
+            .start(() -> {
+              for (long number = 1; number <= 200_000; number++) {
+                add(number);
+              }
+              ended.set(true);
+            });
     while (!ended.get()) {
       List<Long> seen = after(0);
       for (int i = 1; i < seen.size(); i++) {

@@ -71,13 +71,12 @@ class ReplyGateTest {
     }
 
     private void assertCrashes(LogPosition at) {
-      assertThatThrownBy(
-              () ->
-                  watch.reply(
-                      at,
-                      () -> {
-                        throw new MachineLostException("it ended");
-                      }))
+      assertThatThrownBy(() ->
+              watch.reply(
+                  at,
+                  () -> {
+                    throw new MachineLostException("it ended");
+                  }))
           .isInstanceOf(MachineLostException.class);
     }
   }
@@ -160,14 +159,13 @@ class ReplyGateTest {
     leader.mark(1, 1);
     LogPosition at = command(1);
     leader.turn(1, 1);
-    assertThatThrownBy(
-            () ->
-                leader.watch.reply(
-                    at,
-                    () -> {
-                      assertThat(leader.mark(1, 20)).isEqualTo(ReplyMark.Kind.SLOW);
-                      return FIVE;
-                    }))
+    assertThatThrownBy(() ->
+            leader.watch.reply(
+                at,
+                () -> {
+                  assertThat(leader.mark(1, 20)).isEqualTo(ReplyMark.Kind.SLOW);
+                  return FIVE;
+                }))
         .isInstanceOf(ReplyGate.UnsettledException.class);
     assertThat(leader.mark(1, 1)).isEqualTo(ReplyMark.Kind.REPLIED);
     assertThat(leader.reply(at)).isEqualTo(FIVE);
@@ -186,14 +184,13 @@ class ReplyGateTest {
     second.turn(2, 1);
     second.assertCrashes(at);
     assertThat(second.mark(2, 1)).isEqualTo(ReplyMark.Kind.SETTLED);
-    assertThatThrownBy(
-            () ->
-                second.watch.reply(
-                    at,
-                    () -> {
-                      assertThat(second.mark(2, TICKS_MAX)).isEqualTo(ReplyMark.Kind.SKIPPED);
-                      throw new MachineLostException("it was ended");
-                    }))
+    assertThatThrownBy(() ->
+            second.watch.reply(
+                at,
+                () -> {
+                  assertThat(second.mark(2, TICKS_MAX)).isEqualTo(ReplyMark.Kind.SKIPPED);
+                  throw new MachineLostException("it was ended");
+                }))
         .isInstanceOf(MachineLostException.class);
     assertThat(second.reply(at).ok()).isFalse();
     assertThat(second.reply(behind)).isEqualTo(FIVE);
@@ -315,17 +312,16 @@ class ReplyGateTest {
     leader.mark(1, 1);
     LogPosition at = command(1);
     leader.turn(1, 1);
-    assertThatThrownBy(
-            () ->
-                leader.watch.reply(
-                    at,
-                    () -> {
-                      leader.turn(1, 20);
-                      assertThat(leader.watch.due()).isNotNull();
-                      leader.watch.continueAfter(
-                          new EntryId(2, 9), new SessionTable(SessionLimits.DEFAULT), true);
-                      return FIVE;
-                    }))
+    assertThatThrownBy(() ->
+            leader.watch.reply(
+                at,
+                () -> {
+                  leader.turn(1, 20);
+                  assertThat(leader.watch.due()).isNotNull();
+                  leader.watch.continueAfter(
+                      new EntryId(2, 9), new SessionTable(SessionLimits.DEFAULT), true);
+                  return FIVE;
+                }))
         .isInstanceOf(ReplyGate.UnsettledException.class);
   }
 

@@ -68,13 +68,12 @@ final class CoreInvariants {
       require(before.term <= now.term, node, "a lower term than before");
       require(before.commitIndex <= now.commitIndex, node, "a lower commit index than before");
       if (before.term == now.term) {
-        before.matchIndexes.forEach(
-            (peer, match) ->
-                require(
-                    match <= now.matchIndexes.getOrDefault(peer, match)
-                        || now.members.rejoinsOf(peer) > before.members.rejoinsOf(peer),
-                    node,
-                    "a lower match index than before"));
+        before.matchIndexes.forEach((peer, match) ->
+            require(
+                match <= now.matchIndexes.getOrDefault(peer, match)
+                    || now.members.rejoinsOf(peer) > before.members.rejoinsOf(peer),
+                node,
+                "a lower match index than before"));
       }
     }
   }

@@ -240,11 +240,10 @@ class DirectCallTest {
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("refuse")).build();
     assertThatThrownBy(() -> keys.put(put))
         .hasMessage("NOT_FOUND: " + SmallPort.REASON)
-        .satisfies(
-            error -> {
-              Metadata trailers = Status.trailersFromThrowable(error);
-              assertThat(trailers.get(SmallPort.HINT)).containsExactly(0, -1);
-            });
+        .satisfies(error -> {
+          Metadata trailers = Status.trailersFromThrowable(error);
+          assertThat(trailers.get(SmallPort.HINT)).containsExactly(0, -1);
+        });
     assertThat(keys.put(PutRequest.getDefaultInstance()))
         .isEqualTo(PutResponse.getDefaultInstance());
   }

@@ -43,11 +43,10 @@ class MessagePiecesTest {
         ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
             .addMethod(
                 RpcMethod.withViews(KVGrpc.getRangeMethod()),
-                ServerCalls.asyncUnaryCall(
-                    (_, client) -> {
-                      client.onNext(reply());
-                      client.onCompleted();
-                    }))
+                ServerCalls.asyncUnaryCall((_, client) -> {
+                  client.onNext(reply());
+                  client.onCompleted();
+                }))
             .build();
     port = new SmallPort(100, List.of(service));
   }

@@ -45,25 +45,24 @@ class UnreadCancellationTest {
       List<Boolean> beforeAndAfter =
           port.io
               .group()
-              .submit(
-                  () -> {
-                    if (closesConnection) {
-                      client.stopSending();
-                    } else {
-                      byte[] code =
-                          ByteBuffer.allocate(4).putInt((int) Http2Error.CANCEL.code()).array();
-                      client.send(Http2FrameTypes.RST_STREAM, 0, stream, code);
-                    }
-                    boolean before = cancellation.isCancelled();
-                    // The task keeps the thread, so only a refresh can read the socket.
-                    Await.until(
-                        "a refresh finds the cancellation",
-                        () -> {
-                          cancellation.refresh();
-                          return cancellation.isCancelled();
-                        });
-                    return List.of(before, cancellation.isCancelled());
-                  })
+              .submit(() -> {
+                if (closesConnection) {
+                  client.stopSending();
+                } else {
+                  byte[] code =
+                      ByteBuffer.allocate(4).putInt((int) Http2Error.CANCEL.code()).array();
+                  client.send(Http2FrameTypes.RST_STREAM, 0, stream, code);
+                }
+                boolean before = cancellation.isCancelled();
+                // The task keeps the thread, so only a refresh can read the socket.
+                Await.until(
+                    "a refresh finds the cancellation",
+                    () -> {
+                      cancellation.refresh();
+                      return cancellation.isCancelled();
+                    });
+                return List.of(before, cancellation.isCancelled());
+              })
               .get();
 
       assertThat(beforeAndAfter).containsExactly(false, true);

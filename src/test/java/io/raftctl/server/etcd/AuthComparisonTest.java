@@ -164,11 +164,10 @@ class AuthComparisonTest {
     return request instanceof CompactionRequest
         || (request instanceof TxnRequest txn
             && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .anyMatch(
-                    it ->
-                        it.hasRequestTxn()
-                            || it.getRequestPut().getPrevKv()
-                            || it.getRequestPut().getLease() != 0));
+                .anyMatch(it ->
+                    it.hasRequestTxn()
+                        || it.getRequestPut().getPrevKv()
+                        || it.getRequestPut().getLease() != 0));
   }
 
   private String any(List<String> names) {

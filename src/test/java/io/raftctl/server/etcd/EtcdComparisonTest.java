@@ -184,14 +184,13 @@ class EtcdComparisonTest {
     SortedMap<Long, List<String>> here = ours.reports();
     SortedMap<Long, List<String>> there = theirs.reports();
     Stream.concat(here.keySet().stream(), there.keySet().stream())
-        .forEach(
-            watch -> {
-              List<String> got = here.getOrDefault(watch, List.of());
-              List<String> wanted = there.getOrDefault(watch, List.of());
-              if (!got.equals(wanted) && !isGivenUp(wanted, got)) {
-                different.put(watch, List.of(got, wanted));
-              }
-            });
+        .forEach(watch -> {
+          List<String> got = here.getOrDefault(watch, List.of());
+          List<String> wanted = there.getOrDefault(watch, List.of());
+          if (!got.equals(wanted) && !isGivenUp(wanted, got)) {
+            different.put(watch, List.of(got, wanted));
+          }
+        });
     return different;
   }
 

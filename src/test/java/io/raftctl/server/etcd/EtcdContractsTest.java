@@ -73,10 +73,9 @@ class EtcdContractsTest {
       all.remove("etcdserverpb.DowngradeInfo");
       all.remove("etcdserverpb.RangeStreamResponse");
       all.get("service KV").removeIf(method -> method.startsWith("RangeStream("));
-      LATER_FIELDS.forEach(
-          (message, first) ->
-              all.get("etcdserverpb." + message)
-                  .removeIf(field -> Integer.parseInt(field.split(" ", 2)[0]) >= first));
+      LATER_FIELDS.forEach((message, first) ->
+          all.get("etcdserverpb." + message)
+              .removeIf(field -> Integer.parseInt(field.split(" ", 2)[0]) >= first));
     }
     assertThat(theirs).containsAllEntriesOf(ours);
     Set<String> services = new TreeSet<>(theirs.keySet());

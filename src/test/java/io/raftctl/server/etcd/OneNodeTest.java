@@ -115,9 +115,8 @@ class OneNodeTest {
     assertThatThrownBy(() -> node.range(get)).hasMessage(refusal);
     Metadata recent = new Metadata();
     recent.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.6");
-    assertThatThrownBy(
-            () ->
-                node.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(recent)).range(get))
+    assertThatThrownBy(() ->
+            node.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(recent)).range(get))
         .hasMessage(refusal.replace("UNAVAILABLE", "FAILED_PRECONDITION"));
     assertThatThrownBy(() -> WatchGrpc.newBlockingV2Stub(one.channel).watch().read())
         .hasMessage(refusal);

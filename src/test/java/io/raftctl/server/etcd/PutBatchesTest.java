@@ -93,18 +93,16 @@ class PutBatchesTest {
               },
               io);
       NodeId leader = new NodeId("2");
-      io.execute(
-          () -> {
-            var _ =
-                batches.add(
-                    new LeaderForwarder.Forwarding(
-                        leader, Caller.NODE.withCancellation(client), true, false),
-                    put(1));
-            var _ =
-                batches.add(
-                    new LeaderForwarder.Forwarding(leader, Caller.NODE, true, false), put(2));
-            io.execute(client::cancel);
-          });
+      io.execute(() -> {
+        var _ =
+            batches.add(
+                new LeaderForwarder.Forwarding(
+                    leader, Caller.NODE.withCancellation(client), true, false),
+                put(1));
+        var _ =
+            batches.add(new LeaderForwarder.Forwarding(leader, Caller.NODE, true, false), put(2));
+        io.execute(client::cancel);
+      });
 
       Await.until("the batch is sent", () -> !sent.isEmpty());
       assertThat(sent).containsExactly(put(2));
@@ -199,15 +197,14 @@ class PutBatchesTest {
                 return new CompletableFuture<>();
               },
               io);
-      io.execute(
-          () -> {
-            for (Cancellation client : clients) {
-              Caller caller = Caller.NODE.withCancellation(client);
-              var _ =
-                  batches.add(
-                      new LeaderForwarder.Forwarding(new NodeId("2"), caller, true, false), put(1));
-            }
-          });
+      io.execute(() -> {
+        for (Cancellation client : clients) {
+          Caller caller = Caller.NODE.withCancellation(client);
+          var _ =
+              batches.add(
+                  new LeaderForwarder.Forwarding(new NodeId("2"), caller, true, false), put(1));
+        }
+      });
       Cancellation batch = ofBatch.get();
 
       clients.getLast().cancel();

@@ -392,11 +392,10 @@ class SubmitStreamTest {
 
   @Test
   void legacyServiceHasTheSameLimit() {
-    assertThatThrownBy(
-            () ->
-                RpcGrpc.newBlockingStub(server.channel())
-                    .clientRequest(
-                        ClientRequestArgs.newBuilder().setCmd("x".repeat((3 << 19) + 1)).build()))
+    assertThatThrownBy(() ->
+            RpcGrpc.newBlockingStub(server.channel())
+                .clientRequest(
+                    ClientRequestArgs.newBuilder().setCmd("x".repeat((3 << 19) + 1)).build()))
         .hasMessageContaining("RESOURCE_EXHAUSTED")
         .hasMessageContaining("1572864 bytes");
   }

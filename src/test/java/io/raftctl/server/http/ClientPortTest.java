@@ -330,11 +330,9 @@ class ClientPortTest {
 
   @Test
   void grpcMessageBeyondTheLimitEndsOnlyItsCall() throws Exception {
-    assertThatThrownBy(
-            () ->
-                RpcGrpc.newBlockingStub(server.channel())
-                    .clientRequest(
-                        ClientRequestArgs.newBuilder().setCmd("x".repeat(17 << 20)).build()))
+    assertThatThrownBy(() ->
+            RpcGrpc.newBlockingStub(server.channel())
+                .clientRequest(ClientRequestArgs.newBuilder().setCmd("x".repeat(17 << 20)).build()))
         .hasMessageContaining("RESOURCE_EXHAUSTED");
     bothProtocolsWork();
   }

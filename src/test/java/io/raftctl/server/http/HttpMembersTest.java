@@ -153,14 +153,13 @@ class HttpMembersTest {
     server.post("/v1/members", "{\"add\": \"3=127.0.0.1:3,4=127.0.0.1:4\"}");
     String promote = "{\"promote\": \"3,4\", \"timeoutMillis\": 600000}";
     CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            answer.complete(server.post("/v1/members", promote));
-          } catch (Exception e) {
-            answer.completeExceptionally(e);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        answer.complete(server.post("/v1/members", promote));
+      } catch (Exception e) {
+        answer.completeExceptionally(e);
+      }
+    });
     Await.until("its first half is committed", () -> server.node.changes.get() == 2);
     return answer;
   }

@@ -112,11 +112,10 @@ class TlsConnectionsTest {
             "the end of the connection is logged",
             () ->
                 log.stream()
-                    .anyMatch(
-                        line ->
-                            line.startsWith(
-                                "closed a connection from 127.0.0.1: the certificate of client"
-                                    + " eve is from 'CN=raftctl authority of ")));
+                    .anyMatch(line ->
+                        line.startsWith(
+                            "closed a connection from 127.0.0.1: the certificate of client"
+                                + " eve is from 'CN=raftctl authority of ")));
       }
       try (Socket again = connect(eve, port.port())) {
         assertThatThrownBy(() -> assertAnswers(again)).isInstanceOf(IOException.class);

@@ -69,14 +69,13 @@ class ClusterEventsTest {
         };
     Thread reading =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    events.pass(reader);
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .start(() -> {
+              try {
+                events.pass(reader);
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            });
 
     AtomicLong before = new AtomicLong();
     Await.until(
@@ -170,13 +169,12 @@ class ClusterEventsTest {
 
     new ClusterEvents(
             () -> nodes, connect, () -> false, clock::get, new EventRequest(0, true, Purpose.VIEW))
-        .pass(
-            (batch, _) -> {
-              all.addAll(batch);
-              if (all.size() == 2) {
-                throw new InterruptedException("the reader has seen enough");
-              }
-            });
+        .pass((batch, _) -> {
+          all.addAll(batch);
+          if (all.size() == 2) {
+            throw new InterruptedException("the reader has seen enough");
+          }
+        });
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(all).extracting(event -> event.get("what")).containsExactly(null, "resumes");

@@ -81,10 +81,9 @@ class LiveEventsTest {
     JsonObject status = JsonParser.object().from(cluster.get(node, "/v1/status").body());
     JsonObject state = reader.state(node);
     return FIELDS.entrySet().stream()
-        .allMatch(
-            field ->
-                String.valueOf(state.get(field.getKey()))
-                    .equals(String.valueOf(status.get(field.getValue()))));
+        .allMatch(field ->
+            String.valueOf(state.get(field.getKey()))
+                .equals(String.valueOf(status.get(field.getValue()))));
   }
 
   @Test

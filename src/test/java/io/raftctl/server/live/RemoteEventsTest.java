@@ -174,11 +174,10 @@ class RemoteEventsTest {
       })
   void unexpectedAnswerIsAFailureOfTheNode(String route, String answer) throws Exception {
     try (ScriptedNode node =
-        ScriptedNode.start(
-            request ->
-                request.target().startsWith("GET " + route)
-                    ? new Reply.Json(200, answer)
-                    : ScriptedNode.status("1", "leader", 1, "1"))) {
+        ScriptedNode.start(request ->
+            request.target().startsWith("GET " + route)
+                ? new Reply.Json(200, answer)
+                : ScriptedNode.status("1", "leader", 1, "1"))) {
       Address address = Address.parse(node.endpoint().toString());
       RemoteEvents source =
           new RemoteEvents("1", address, ClientCredentials.NONE, Map.of(), () -> HERE);

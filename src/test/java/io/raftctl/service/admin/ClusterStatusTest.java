@@ -185,11 +185,10 @@ class ClusterStatusTest {
   @Test
   void nodeThatLoadsItsDataSeesTheLeader() {
     ClusterStatus view =
-        viewOfStartingNode(
-            peer -> {
-              String role = peer.value().equals("2") ? "leader" : "follower";
-              return answer(node(peer.value(), role, 4, "2"));
-            });
+        viewOfStartingNode(peer -> {
+          String role = peer.value().equals("2") ? "leader" : "follower";
+          return answer(node(peer.value(), role, 4, "2"));
+        });
     assertThat(view.leader()).isEqualTo("2");
   }
 
@@ -198,16 +197,15 @@ class ClusterStatusTest {
   void silentLeaderIsNotNamedIfTheOthersHaveReplacedIt() {
     AtomicInteger asked = new AtomicInteger();
     ClusterStatus view =
-        viewOfStartingNode(
-            peer -> {
-              if (peer.value().equals("3")) {
-                return new StatusAnswer(null, true);
-              }
-              return answer(
-                  asked.incrementAndGet() == 1
-                      ? node("2", "follower", 4, "3")
-                      : node("2", "leader", 5, "2"));
-            });
+        viewOfStartingNode(peer -> {
+          if (peer.value().equals("3")) {
+            return new StatusAnswer(null, true);
+          }
+          return answer(
+              asked.incrementAndGet() == 1
+                  ? node("2", "follower", 4, "3")
+                  : node("2", "leader", 5, "2"));
+        });
     assertThat(view.leader()).isEqualTo("2");
     assertThat(asked).hasValue(2);
   }

@@ -91,11 +91,10 @@ class MovedHostTest {
         Await.until("the new address is recorded", () -> cluster(first).contains(now.toString()));
         Await.until("all are there", () -> cluster(first).split("\"reachable\":true").length == 4);
         assertThat(log)
-            .anyMatch(
-                line ->
-                    line.startsWith(
-                        "no other node reaches node 3 at %s, its address in --peers; "
-                            .formatted(peers.get(new NodeId("3")))));
+            .anyMatch(line ->
+                line.startsWith(
+                    "no other node reaches node 3 at %s, its address in --peers; "
+                        .formatted(peers.get(new NodeId("3")))));
       }
       try (NodeServer third = start("3", now, _ -> {})) {
         Await.until("node 3 uses its address in the log", () -> third.address().equals(now));

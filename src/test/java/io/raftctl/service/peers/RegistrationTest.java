@@ -78,10 +78,8 @@ class RegistrationTest {
     server.node.beforeStatus =
         () -> {
           if (StackWalker.getInstance()
-              .walk(
-                  frames ->
-                      frames.anyMatch(
-                          it -> it.getClassName().equals(Registration.class.getName())))) {
+              .walk(frames ->
+                  frames.anyMatch(it -> it.getClassName().equals(Registration.class.getName())))) {
             reads.incrementAndGet();
           }
         };

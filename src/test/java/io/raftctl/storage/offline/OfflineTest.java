@@ -185,10 +185,9 @@ final class OfflineTest {
   void damagedSurvivorOrUnchangedNameIsRefused() throws IOException {
     fill(disk);
     try (Survivor survivor = Survivor.open(disk, 0)) {
-      assertThatThrownBy(
-              () ->
-                  survivor.recoverInto(
-                      new Restore(disk("target"), "test", new NodeId("1"), 7, CHANGES), OPTIONS))
+      assertThatThrownBy(() ->
+              survivor.recoverInto(
+                  new Restore(disk("target"), "test", new NodeId("1"), 7, CHANGES), OPTIONS))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("another name");
     }
@@ -315,10 +314,9 @@ final class OfflineTest {
     try (Survivor survivor = Survivor.open(disk, 0)) {
       for (long room = SimulatedDisk.SECTOR; room <= 4096; room += SimulatedDisk.SECTOR) {
         target.limit(room);
-        assertThatThrownBy(
-                () ->
-                    survivor.recoverInto(
-                        new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS))
+        assertThatThrownBy(() ->
+                survivor.recoverInto(
+                    new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS))
             .hasMessageContaining("target/");
         assertUnfinished(target);
       }

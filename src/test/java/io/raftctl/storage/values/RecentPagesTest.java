@@ -8,11 +8,10 @@ class RecentPagesTest {
   private final byte[] file = new byte[64 << 10];
   private int reads;
   private final RecentPages pages =
-      new RecentPages(
-          (_, offset, target) -> {
-            reads++;
-            target.put(file, offset, target.remaining());
-          });
+      new RecentPages((_, offset, target) -> {
+        reads++;
+        target.put(file, offset, target.remaining());
+      });
 
   private ValuePlace write(int offset, byte... value) {
     System.arraycopy(value, 0, file, offset, value.length);

@@ -29,12 +29,11 @@ class KeySpaceEtcdTest {
         KeySpace before = ours;
         List<KeySpace> next = new ArrayList<>();
         Object actual =
-            resultOrCode(
-                () -> {
-                  KeySpace.Applied applied = before.apply(request);
-                  next.add(applied.next());
-                  return applied.result();
-                });
+            resultOrCode(() -> {
+              KeySpace.Applied applied = before.apply(request);
+              next.add(applied.next());
+              return applied.result();
+            });
         assertThat(actual).as("request %d: %s", i, request).isEqualTo(expected);
         ours = next.isEmpty() ? ours : next.getFirst();
       }

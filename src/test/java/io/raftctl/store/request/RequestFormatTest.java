@@ -139,12 +139,11 @@ class RequestFormatTest {
             Map.entry(10, Code.LEASE_TTL_TOO_LARGE),
             Map.entry(11, Code.RESULT_TOO_LARGE));
     assertThat(codes).hasSameSizeAs(Code.values());
-    codes.forEach(
-        (number, code) -> {
-          Reply reply = Reply.no("\u0001\0" + (char) (int) number);
-          assertThat(new StoreException(code).reply()).isEqualTo(reply);
-          assertThatThrownBy(() -> ResultFormat.decode(reply)).hasMessage(code.name());
-        });
+    codes.forEach((number, code) -> {
+      Reply reply = Reply.no("\u0001\0" + (char) (int) number);
+      assertThat(new StoreException(code).reply()).isEqualTo(reply);
+      assertThatThrownBy(() -> ResultFormat.decode(reply)).hasMessage(code.name());
+    });
   }
 
   @Test

@@ -22,11 +22,10 @@ class BlockingReadsTest {
   private static <T> T afterSlowRead(Callable<T> action) throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       return threads
-          .submit(
-              () -> {
-                var _ = BlockingReads.run(BlockingReadsTest::slowRead);
-                return action.call();
-              })
+          .submit(() -> {
+            var _ = BlockingReads.run(BlockingReadsTest::slowRead);
+            return action.call();
+          })
           .get();
     }
   }
@@ -34,24 +33,20 @@ class BlockingReadsTest {
   @Test
   void slowReadsLeaveTheCarrier() throws Exception {
     int onCarrier =
-        afterSlowRead(
-            () ->
-                BlockingReads.run(BlockingReadsTest::slowRead)
-                    + BlockingReads.run(BlockingReadsTest::slowRead));
+        afterSlowRead(() ->
+            BlockingReads.run(BlockingReadsTest::slowRead)
+                + BlockingReads.run(BlockingReadsTest::slowRead));
     assertThat(onCarrier).isZero();
   }
 
   @Test
   void failureReachesTheReader() {
     IOException failure = new IOException("bad sector");
-    assertThatThrownBy(
-            () ->
-                afterSlowRead(
-                    () ->
-                        BlockingReads.run(
-                            () -> {
-                              throw failure;
-                            })))
+    assertThatThrownBy(() ->
+            afterSlowRead(() ->
+                BlockingReads.run(() -> {
+                  throw failure;
+                })))
         .cause()
         .isSameAs(failure);
   }

@@ -94,14 +94,13 @@ class PeerRefusalTest {
     }
     assertThat(refusals).hasSize(2);
     assertThat(refusals)
-        .allSatisfy(
-            refusal -> {
-              assertThat(refusal.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-              assertThat(refusal.getDescription())
-                  .startsWith("it sent an invalid message: '2")
-                  .doesNotContain("\n")
-                  .hasSizeLessThan(400);
-            });
+        .allSatisfy(refusal -> {
+          assertThat(refusal.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+          assertThat(refusal.getDescription())
+              .startsWith("it sent an invalid message: '2")
+              .doesNotContain("\n")
+              .hasSizeLessThan(400);
+        });
     assertThat(log)
         .isNotEmpty()
         .allSatisfy(line -> assertThat(line).doesNotContain("\n").hasSizeLessThan(500));

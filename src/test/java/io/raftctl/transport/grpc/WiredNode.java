@@ -117,11 +117,10 @@ final class WiredNode implements AutoCloseable {
   CompletableFuture<Boolean> pauseIo() {
     CompletableFuture<Boolean> paused = new CompletableFuture<>();
     CompletableFuture<Boolean> resumed = new CompletableFuture<>();
-    io.execute(
-        () -> {
-          paused.complete(true);
-          resumed.join();
-        });
+    io.execute(() -> {
+      paused.complete(true);
+      resumed.join();
+    });
     paused.join();
     return resumed;
   }

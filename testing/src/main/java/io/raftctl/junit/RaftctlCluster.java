@@ -148,11 +148,10 @@ public final class RaftctlCluster
     if (users.isEmpty() && !classes.isEmpty()) {
       begin(classes.get(classes.size() - 1));
     }
-    return running.orElseThrow(
-        () ->
-            new IllegalStateException(
-                "the cluster does not run: put it into a field with @RegisterExtension, or use"
-                    + " RaftctlCluster.start"));
+    return running.orElseThrow(() ->
+        new IllegalStateException(
+            "the cluster does not run: put it into a field with @RegisterExtension, or use"
+                + " RaftctlCluster.start"));
   }
 
   private synchronized void begin(String user) {

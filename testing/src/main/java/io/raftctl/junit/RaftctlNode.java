@@ -115,11 +115,10 @@ public final class RaftctlNode {
   }
 
   synchronized void kill() {
-    process.ifPresent(
-        running -> {
-          running.destroyForcibly();
-          awaitEnd(running);
-        });
+    process.ifPresent(running -> {
+      running.destroyForcibly();
+      awaitEnd(running);
+    });
     resume();
   }
 
@@ -151,15 +150,14 @@ public final class RaftctlNode {
   /// Ends a pause. Returns false if there was none.
   synchronized boolean resume() {
     boolean paused = freezer.isPresent();
-    freezer.ifPresent(
-        shell -> {
-          try (OutputStream input = shell.getOutputStream()) {
-            input.write('\n');
-          } catch (IOException e) {
-            throw new IllegalStateException("cannot resume node " + id, e);
-          }
-          awaitEnd(shell);
-        });
+    freezer.ifPresent(shell -> {
+      try (OutputStream input = shell.getOutputStream()) {
+        input.write('\n');
+      } catch (IOException e) {
+        throw new IllegalStateException("cannot resume node " + id, e);
+      }
+      awaitEnd(shell);
+    });
     freezer = Optional.empty();
     return paused;
   }

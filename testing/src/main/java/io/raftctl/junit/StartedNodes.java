@@ -37,9 +37,8 @@ final class StartedNodes {
       TestFolder folder = TestFolder.create();
       List<RaftctlNode> nodes =
           IntStream.range(0, size)
-              .mapToObj(
-                  i ->
-                      new RaftctlNode(i + 1, ports.get(2 * i), ports.get(2 * i + 1), folder.path()))
+              .mapToObj(i ->
+                  new RaftctlNode(i + 1, ports.get(2 * i), ports.get(2 * i + 1), folder.path()))
               .toList();
       StartedNodes cluster = new StartedNodes(program, folder, nodes);
       try {

@@ -87,11 +87,10 @@ class KilledTestsEndToEndTest {
     builder.environment().put("RAFTCTL_JAR", System.getProperty("raftctl.jar"));
     Process tests = builder.start();
     awaitThat("there is a cluster")
-        .until(
-            () -> {
-              assertThat(tests.isAlive()).as(Files.readString(folder.resolve("err"))).isTrue();
-              return Files.readString(out).endsWith("\n");
-            });
+        .until(() -> {
+          assertThat(tests.isAlive()).as(Files.readString(folder.resolve("err"))).isTrue();
+          return Files.readString(out).endsWith("\n");
+        });
     List<String> words = List.of(Files.readString(out).strip().split(" "));
     int port = Integer.parseInt(words.get(0));
     assertThat(RandomPorts.isFree(port)).isFalse();
@@ -100,10 +99,9 @@ class KilledTestsEndToEndTest {
 
     awaitThat("the node has ended").until(() -> RandomPorts.isFree(port));
     awaitThat("the next cluster deletes the data")
-        .until(
-            () -> {
-              TestFolder.create().delete();
-              return !Files.exists(Path.of(words.get(1)));
-            });
+        .until(() -> {
+          TestFolder.create().delete();
+          return !Files.exists(Path.of(words.get(1)));
+        });
   }
 }

@@ -64,9 +64,8 @@ class RaftctlClusterEndToEndTest {
     cluster.heal();
     await("the old leader follows")
         .atMost(1, TimeUnit.MINUTES)
-        .until(
-            () ->
-                run(List.of(first.endpoint()), "get", "b", "--consistency", "stale").equals("1\n"));
+        .until(() ->
+            run(List.of(first.endpoint()), "get", "b", "--consistency", "stale").equals("1\n"));
   }
 
   @Test

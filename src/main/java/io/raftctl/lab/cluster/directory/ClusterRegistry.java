@@ -145,16 +145,15 @@ public final class ClusterRegistry {
   ///
   /// @return the number of deleted clusters
   public int deleteAbandoned(Path temporary) {
-    return locked(
-        () -> {
-          try {
-            UserPrincipal us = Files.getOwner(folder);
-            List<ClusterDirectory> found = ClusterDirectory.temporaries(temporary, us);
-            return (int) found.stream().filter(ClusterRegistry::clearIfAbandoned).count();
-          } catch (IOException e) {
-            return 0; // The next call tries again.
-          }
-        });
+    return locked(() -> {
+      try {
+        UserPrincipal us = Files.getOwner(folder);
+        List<ClusterDirectory> found = ClusterDirectory.temporaries(temporary, us);
+        return (int) found.stream().filter(ClusterRegistry::clearIfAbandoned).count();
+      } catch (IOException e) {
+        return 0; // The next call tries again.
+      }
+    });
   }
 
   private boolean isRegistryOf(RunningCluster running) {

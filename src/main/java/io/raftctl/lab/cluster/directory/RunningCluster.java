@@ -78,10 +78,9 @@ public final class RunningCluster {
     // The working directory stays correct if the directory is renamed.
     ClusterDescription description =
         read(any.startedIn(), any.cluster())
-            .or(
-                () ->
-                    ProcessTable.workingDirectory(any.process())
-                        .flatMap(place -> read(place, any.cluster())))
+            .or(() ->
+                ProcessTable.workingDirectory(any.process())
+                    .flatMap(place -> read(place, any.cluster())))
             .orElseGet(() -> describe(nodes, environment.getOrDefault(NAME_VARIABLE, firstName)));
     return new RunningCluster(description, any.startedIn(), ClusterRegistry.ofUser(environment));
   }

@@ -129,15 +129,14 @@ record KeyValueModel(boolean appends, Value initial) implements Model<Value> {
     int[] lengths = appends.keySet().stream().mapToInt(String::length).distinct().toArray();
     return operations.stream()
         .filter(it -> it.result() != Result.UNKNOWN && needsState(it))
-        .filter(
-            it -> {
-              String value = text(it.shownValue());
-              return writes.getOrDefault(value, Long.MAX_VALUE) > it.end()
-                  && Arrays.stream(lengths)
-                      .filter(length -> length <= value.length())
-                      .mapToObj(length -> value.substring(value.length() - length))
-                      .allMatch(end -> appends.getOrDefault(end, Long.MAX_VALUE) > it.end());
-            })
+        .filter(it -> {
+          String value = text(it.shownValue());
+          return writes.getOrDefault(value, Long.MAX_VALUE) > it.end()
+              && Arrays.stream(lengths)
+                  .filter(length -> length <= value.length())
+                  .mapToObj(length -> value.substring(value.length() - length))
+                  .allMatch(end -> appends.getOrDefault(end, Long.MAX_VALUE) > it.end());
+        })
         .min(Comparator.comparingLong(Operation::end))
         .orElse(null);
   }

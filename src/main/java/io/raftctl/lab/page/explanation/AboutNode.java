@@ -68,12 +68,11 @@ final class AboutNode {
       groups.computeIfAbsent(indexes, _ -> new ArrayList<>()).add(peer.node());
     }
     List<Sentence> sentences = new ArrayList<>();
-    groups.forEach(
-        (indexes, nodes) -> {
-          Map<String, Object> values = new TreeMap<>(indexes);
-          values.put("nodes", nodes);
-          sentences.add(say("node.peers", values));
-        });
+    groups.forEach((indexes, nodes) -> {
+      Map<String, Object> values = new TreeMap<>(indexes);
+      values.put("nodes", nodes);
+      sentences.add(say("node.peers", values));
+    });
     return sentences;
   }
 

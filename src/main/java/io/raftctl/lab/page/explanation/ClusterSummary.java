@@ -148,9 +148,8 @@ record ClusterSummary(
     List<Long> successors =
         reach.stream()
             .filter(id -> !id.equals(leader))
-            .map(
-                id ->
-                    around(id, voters, all).stream().filter(other -> !other.equals(leader)).count())
+            .map(id ->
+                around(id, voters, all).stream().filter(other -> !other.equals(leader)).count())
             .toList();
     return WriteQuorum.failureTolerance(confirming(), need(), successors);
   }

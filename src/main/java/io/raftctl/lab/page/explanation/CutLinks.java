@@ -31,11 +31,10 @@ final class CutLinks {
   /// The text for all links; empty if none is cut.
   static String of(NavigableMap<NodeId, NodeState> all) {
     List<CutLink> links = new ArrayList<>();
-    all.forEach(
-        (from, node) ->
-            node.links().cut().stream()
-                .filter(all::containsKey)
-                .forEach(to -> links.add(new CutLink(from, to))));
+    all.forEach((from, node) ->
+        node.links().cut().stream()
+            .filter(all::containsKey)
+            .forEach(to -> links.add(new CutLink(from, to))));
     List<Set<NodeId>> sides = sides(all);
     Predicate<CutLink> isInside =
         it -> sides.stream().anyMatch(side -> side.contains(it.from()) && side.contains(it.to()));

@@ -49,14 +49,13 @@ final class SimulatedCandidate {
             process.random.nextBoolean() ? holder.ttl().multipliedBy(LIFE_TTLS_MAX) : SHORT_LIFE);
     process.after(life, holder::close);
     Request.Put put = clients.leased(LockClaim.key(name, holder.lease()), holder.lease());
-    holder.grant(
-        () -> {
-          if (process.random.nextInt(3) == 0) {
-            askNode(put.value(), life);
-          } else {
-            clients.submit(process, put, created -> entered(created.revision(), life));
-          }
-        });
+    holder.grant(() -> {
+      if (process.random.nextInt(3) == 0) {
+        askNode(put.value(), life);
+      } else {
+        clients.submit(process, put, created -> entered(created.revision(), life));
+      }
+    });
   }
 
   private void askNode(Bytes value, Duration life) {
@@ -68,10 +67,8 @@ final class SimulatedCandidate {
               services.after(life, all::cancel);
               return all.enter(holder.lease(), value)
                   .thenApply(Candidates.Entry::candidate)
-                  .thenCompose(
-                      own ->
-                          all.victory(own, "expired")
-                              .thenApply(won -> Map.entry(own.revision(), won)));
+                  .thenCompose(own ->
+                      all.victory(own, "expired").thenApply(won -> Map.entry(own.revision(), won)));
             });
     lock.to(
         process.anyNode(),

@@ -104,16 +104,15 @@ final class SimulatedClient {
       node.read(
           query,
           consistency,
-          delayed(
-              outcome -> {
-                if (outcome instanceof Answer.Done done) {
-                  workload.onRead(call, key, floor, done.id().index(), done.reply());
-                  workload.shown().answers(node.id(), shownBefore, done.id().index());
-                } else {
-                  workload.onNoRead(call);
-                }
-                ended.run();
-              }));
+          delayed(outcome -> {
+            if (outcome instanceof Answer.Done done) {
+              workload.onRead(call, key, floor, done.id().index(), done.reply());
+              workload.shown().answers(node.id(), shownBefore, done.id().index());
+            } else {
+              workload.onNoRead(call);
+            }
+            ended.run();
+          }));
     }
 
     private SimulatedNode target() {

@@ -130,11 +130,9 @@ final class WatchConnection implements ReplyStream<WatchReply> {
       return reply;
     }
     List<KeyChange> events = new ArrayList<>(it.events());
-    events.replaceAll(
-        event ->
-            new KeyChange(
-                event.pair().loaded(),
-                event.previous() == null ? null : event.previous().loaded()));
+    events.replaceAll(event ->
+        new KeyChange(
+            event.pair().loaded(), event.previous() == null ? null : event.previous().loaded()));
     return new WatchReply.Events(it.id(), it.revision(), events, it.mayBeSplit());
   }
 

@@ -130,12 +130,11 @@ final class Content {
   }
 
   void failSync(RandomGenerator random, long moment) {
-    unsynced.forEach(
-        (sector, versions) -> {
-          if (random.nextBoolean()) {
-            settle(sector, versions.getLast(), moment);
-          }
-        });
+    unsynced.forEach((sector, versions) -> {
+      if (random.nextBoolean()) {
+        settle(sector, versions.getLast(), moment);
+      }
+    });
     unsynced.clear();
     platterSize = random.nextBoolean() ? size : platterSize;
   }
@@ -146,12 +145,11 @@ final class Content {
     if (lastWrites != null) {
       lastWrites.values().removeIf(write -> write.moment <= since);
     }
-    unsynced.forEach(
-        (sector, versions) -> {
-          if (random.nextDouble() < keep) {
-            settle(sector, survivor(sector, versions, random), moment);
-          }
-        });
+    unsynced.forEach((sector, versions) -> {
+      if (random.nextDouble() < keep) {
+        settle(sector, survivor(sector, versions, random), moment);
+      }
+    });
     unsynced.clear();
     if (size > platterSize && random.nextDouble() < keep) {
       platterSize = random.nextBoolean() ? size : random.nextInt(platterSize, size + 1);

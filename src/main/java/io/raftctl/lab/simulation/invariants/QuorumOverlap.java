@@ -32,10 +32,9 @@ final class QuorumOverlap {
     all.addAll(now.allVoters());
     List<NodeId> nodes = List.copyOf(all);
     return IntStream.range(0, 1 << nodes.size())
-        .anyMatch(
-            part ->
-                before.hasQuorum(node -> (part >> nodes.indexOf(node) & 1) == 1)
-                    && now.hasQuorum(node -> (part >> nodes.indexOf(node) & 1) == 0));
+        .anyMatch(part ->
+            before.hasQuorum(node -> (part >> nodes.indexOf(node) & 1) == 1)
+                && now.hasQuorum(node -> (part >> nodes.indexOf(node) & 1) == 0));
   }
 
   private static String allVoters(Configuration members) {

@@ -38,13 +38,12 @@ public final class TurnWork {
   /// The same reply, with a check that its text is not produced within a turn.
   public Reply watched(Reply reply) {
     return reply.isMadeLater()
-        ? Reply.madeLater(
-            () -> {
-              if (turning) {
-                throw new Violation("work: node " + node + " makes a long reply within a turn");
-              }
-              return reply.pieces().iterator();
-            })
+        ? Reply.madeLater(() -> {
+          if (turning) {
+            throw new Violation("work: node " + node + " makes a long reply within a turn");
+          }
+          return reply.pieces().iterator();
+        })
         : reply;
   }
 }

@@ -89,11 +89,10 @@ final class CheckedStore {
     return world
         .safety()
         .members()
-        .hasQuorum(
-            id ->
-                !id.equals(spared.id())
-                    && members.contains(world.node(id))
-                    && !world.node(id).equals(absent));
+        .hasQuorum(id ->
+            !id.equals(spared.id())
+                && members.contains(world.node(id))
+                && !world.node(id).equals(absent));
   }
 
   /// Crashes a member, which stays down until [#requireAgreement].

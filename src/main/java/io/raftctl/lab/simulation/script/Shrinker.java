@@ -136,11 +136,10 @@ public final class Shrinker {
   /// @param start the first removed action, counted from 0
   private static Script without(Script script, int start, int end) {
     int[] at = {0};
-    return script.with(
-        action -> {
-          int here = at[0]++;
-          return here < start || here >= end ? action : null;
-        });
+    return script.with(action -> {
+      int here = at[0]++;
+      return here < start || here >= end ? action : null;
+    });
   }
 
   private Script withFewerNodes(Script script) {

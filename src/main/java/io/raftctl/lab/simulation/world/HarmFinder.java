@@ -290,20 +290,17 @@ public final class HarmFinder {
   /// Checks whether a follower has been connected for long, and is still behind the leader's log.
   private void checkStuck(Raft leader) {
     waiting.keySet().removeIf(node -> !isReachable(leader.id(), node));
-    waiting.forEach(
-        (node, cause) -> {
-          long last = Objects.requireNonNull(world.node(node).raft()).last().index();
-          if (last < leader.firstIndex() - 1
-              && world.nowMicros() - cause.micros() >= STUCK_MICROS) {
-            found(
-                "Node %s has been connected since %s, and never gets entries %d to %d."
-                        .formatted(
-                            node, Harm.seconds(cause.micros()), last + 1, leader.last().index())
-                    + " It cannot help to commit a write.",
-                "No property of Figure 3, but the cluster survives one failure less.",
-                cause);
-          }
-        });
+    waiting.forEach((node, cause) -> {
+      long last = Objects.requireNonNull(world.node(node).raft()).last().index();
+      if (last < leader.firstIndex() - 1 && world.nowMicros() - cause.micros() >= STUCK_MICROS) {
+        found(
+            "Node %s has been connected since %s, and never gets entries %d to %d."
+                    .formatted(node, Harm.seconds(cause.micros()), last + 1, leader.last().index())
+                + " It cannot help to commit a write.",
+            "No property of Figure 3, but the cluster survives one failure less.",
+            cause);
+      }
+    });
   }
 
   /// A leader appends a request although its log has it at `index`.

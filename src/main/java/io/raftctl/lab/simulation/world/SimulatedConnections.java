@@ -53,12 +53,11 @@ final class SimulatedConnections implements PeerConnections {
     connections
         .entrySet()
         .removeIf(it -> !it.getValue().isTemporary && !members.containsKey(it.getKey()));
-    members.forEach(
-        (member, address) -> {
-          if (!member.equals(node.id())) {
-            open(member, address).isTemporary = false;
-          }
-        });
+    members.forEach((member, address) -> {
+      if (!member.equals(node.id())) {
+        open(member, address).isTemporary = false;
+      }
+    });
   }
 
   private Connection open(NodeId peer, Address address) {
@@ -96,12 +95,11 @@ final class SimulatedConnections implements PeerConnections {
   @Override
   public SortedMap<NodeId, Address> temporaryPeers() {
     SortedMap<NodeId, Address> peers = new TreeMap<>();
-    connections.forEach(
-        (peer, connection) -> {
-          if (connection.isTemporary) {
-            peers.put(peer, connection.known);
-          }
-        });
+    connections.forEach((peer, connection) -> {
+      if (connection.isTemporary) {
+        peers.put(peer, connection.known);
+      }
+    });
     return peers;
   }
 
@@ -163,10 +161,9 @@ final class SimulatedConnections implements PeerConnections {
 
   /// Greets all peers, and measures the distances to them.
   void greetAll() {
-    connections.forEach(
-        (peer, connection) -> {
-          probe(peer);
-          world.measure(node, peer, connection.current);
-        });
+    connections.forEach((peer, connection) -> {
+      probe(peer);
+      world.measure(node, peer, connection.current);
+    });
   }
 }

@@ -133,12 +133,11 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
     MemberRequest request = MemberRequest.of(added, List.of(), List.of(), true).sentByTheNodes();
     CompletableFuture<?> answer = asked.services().register(request, node.incarnation(), false);
     var _ =
-        answer.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                world.after(0, () -> SimulatedServices.problem(failure));
-              }
-            });
+        answer.whenComplete((_, failure) -> {
+          if (failure != null) {
+            world.after(0, () -> SimulatedServices.problem(failure));
+          }
+        });
     run.services()
         .after(
             INTRODUCTION_MAX,

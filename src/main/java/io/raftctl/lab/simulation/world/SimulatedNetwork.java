@@ -112,15 +112,13 @@ public final class SimulatedNetwork {
   /// fail. The requests of these calls may still arrive, as if they were in a proxy's buffer.
   public void reset(NodeId node) {
     List<Runnable> failures = new ArrayList<>();
-    links.forEach(
-        (from, ends) ->
-            ends.forEach(
-                (to, link) -> {
-                  if (from.equals(node) || to.equals(node)) {
-                    link.resets++;
-                    failures.addAll(link.calls.values());
-                  }
-                }));
+    links.forEach((from, ends) ->
+        ends.forEach((to, link) -> {
+          if (from.equals(node) || to.equals(node)) {
+            link.resets++;
+            failures.addAll(link.calls.values());
+          }
+        }));
     failures.forEach(Runnable::run);
   }
 

@@ -174,13 +174,12 @@ public final class SimulatedServices implements Background {
   public CompletableFuture<Reply> reply(Consumer<Consumer<Answer>> submit) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     submit.accept(answer::complete);
-    return answer.thenApply(
-        outcome -> {
-          if (outcome instanceof Answer.Done done) {
-            return done.reply();
-          }
-          throw commands().problem(outcome);
-        });
+    return answer.thenApply(outcome -> {
+      if (outcome instanceof Answer.Done done) {
+        return done.reply();
+      }
+      throw commands().problem(outcome);
+    });
   }
 
   /// Changes the users, through the leader.
@@ -200,11 +199,10 @@ public final class SimulatedServices implements Background {
 
     MemberService members = assembled.members();
     String cluster = assembled.admin().served().cluster();
-    return start(
-        () ->
-            members
-                .changeThroughAnyNode(cluster, request, incarnation, isPassedOn, Cancellation.NEVER)
-                .thenRun(() -> {}));
+    return start(() ->
+        members
+            .changeThroughAnyNode(cluster, request, incarnation, isPassedOn, Cancellation.NEVER)
+            .thenRun(() -> {}));
   }
 
   public StoreService store() {

@@ -211,13 +211,12 @@ public final class GrpcPrograms implements Programs {
 
   /// Also answers `init` for each node that has begun to listen.
   private void checkSetup() {
-    running.forEach(
-        (name, node) -> {
-          if (node.becomesReady()) {
-            lastReadyMicros = micros();
-            print(name, Network.INIT_CLIENT, JsonData.of("type", "init_ok"));
-          }
-        });
+    running.forEach((name, node) -> {
+      if (node.becomesReady()) {
+        lastReadyMicros = micros();
+        print(name, Network.INIT_CLIENT, JsonData.of("type", "init_ok"));
+      }
+    });
     relay.check();
     if (!relay.hasSeenCall()
         && micros() - lastReadyMicros > FIRST_CALL_MICROS_MAX

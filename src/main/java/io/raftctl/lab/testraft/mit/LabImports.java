@@ -66,10 +66,9 @@ final class LabImports {
   private String rewriteDeclaration(String declaration, Path importer) {
     return IMPORT_PATH
         .matcher(declaration)
-        .replaceAll(
-            line ->
-                Matcher.quoteReplacement(
-                    line.group(1) + '"' + inModule(line.group(2), importer) + '"'));
+        .replaceAll(line ->
+            Matcher.quoteReplacement(
+                line.group(1) + '"' + inModule(line.group(2), importer) + '"'));
   }
 
   /// The new import path. That of a library stays as it is.

@@ -83,10 +83,9 @@ public final class Dialect {
     }
     return ambiguous.entrySet().stream()
         .findFirst()
-        .map(
-            field ->
-                "%s could be the field %s, so choose one with --names"
-                    .formatted(field.getKey().title, Packet.excerpt(field.getValue())));
+        .map(field ->
+            "%s could be the field %s, so choose one with --names"
+                .formatted(field.getKey().title, Packet.excerpt(field.getValue())));
   }
 
   /// Replaces the inferred fields by those that these packets show. They have to be read again.

@@ -95,11 +95,10 @@ final class FieldInference {
   private List<Message> requests(MessageMatcher kind, String typePattern) {
     return all.stream()
         .filter(it -> it.packet.inReplyTo() == 0)
-        .filter(
-            it ->
-                it.packet.is(kind)
-                    || (it.packet.is(MessageMatcher.OTHER)
-                        && FieldNames.plain(it.fields.type).matches(typePattern)))
+        .filter(it ->
+            it.packet.is(kind)
+                || (it.packet.is(MessageMatcher.OTHER)
+                    && FieldNames.plain(it.fields.type).matches(typePattern)))
         .toList();
   }
 
@@ -116,19 +115,17 @@ final class FieldInference {
     }
     inferEntryTerm(entries);
     Map<Long, Set<Long>> terms = new HashMap<>();
-    entries.forEach(
-        entry ->
-            terms.computeIfAbsent(entry.index(), _ -> new HashSet<>()).add(entry.request.term()));
+    entries.forEach(entry ->
+        terms.computeIfAbsent(entry.index(), _ -> new HashSet<>()).add(entry.request.term()));
     infer(
         Field.PREVIOUS_TERM,
         appends,
         name ->
             appends.stream()
-                .allMatch(
-                    it ->
-                        terms
-                            .getOrDefault(it.previous(), Set.of(it.number(name)))
-                            .contains(it.number(name))));
+                .allMatch(it ->
+                    terms
+                        .getOrDefault(it.previous(), Set.of(it.number(name)))
+                        .contains(it.number(name))));
     infer(
         Field.COMMIT,
         appends,
@@ -140,11 +137,10 @@ final class FieldInference {
       entries.reversed().stream()
           .filter(entry -> entry.request.term() < vote.term())
           .findFirst()
-          .ifPresent(
-              last -> {
-                infer(Field.LAST_TERM, votes, name -> vote.number(name) == last.request.term());
-                infer(Field.LAST_INDEX, votes, name -> vote.number(name) == last.index());
-              });
+          .ifPresent(last -> {
+            infer(Field.LAST_TERM, votes, name -> vote.number(name) == last.request.term());
+            infer(Field.LAST_INDEX, votes, name -> vote.number(name) == last.index());
+          });
     }
   }
 
@@ -183,13 +179,11 @@ final class FieldInference {
     if (first.request.fields.termOf(first.json) == 0 && first.json instanceof JsonObject sample) {
       List<String> fitting =
           sample.keySet().stream()
-              .filter(
-                  name ->
-                      entries.stream()
-                          .allMatch(
-                              it ->
-                                  it.json instanceof JsonObject json
-                                      && json.getLong(name) == it.request.term()))
+              .filter(name ->
+                  entries.stream()
+                      .allMatch(it ->
+                          it.json instanceof JsonObject json
+                              && json.getLong(name) == it.request.term()))
               .toList();
       choose(Field.ENTRY_TERM, fitting)
           .ifPresent(name -> add(Field.ENTRY_TERM, name, Set.of(), appends));
@@ -202,10 +196,9 @@ final class FieldInference {
         request -> byId.put(request.packet.from() + " " + request.packet.id(), request));
     return all.stream()
         .filter(reply -> reply.packet.inReplyTo() > 0)
-        .flatMap(
-            reply ->
-                Stream.ofNullable(byId.get(reply.packet.to() + " " + reply.packet.inReplyTo()))
-                    .map(request -> new Exchange(request, reply)))
+        .flatMap(reply ->
+            Stream.ofNullable(byId.get(reply.packet.to() + " " + reply.packet.inReplyTo()))
+                .map(request -> new Exchange(request, reply)))
         .toList();
   }
 
@@ -216,11 +209,10 @@ final class FieldInference {
             .anyMatch(
                 it -> it.term() == vote.request.term() && it.packet.from().equals(request.from()))
         && votes.stream()
-            .noneMatch(
-                it ->
-                    it.term() == vote.request.term()
-                        && !it.packet.from().equals(request.from())
-                        && it.packet.micros() < vote.reply.packet.micros());
+            .noneMatch(it ->
+                it.term() == vote.request.term()
+                    && !it.packet.from().equals(request.from())
+                    && it.packet.micros() < vote.reply.packet.micros());
   }
 
   /// A leader that sends only heartbeats or new entries afterwards has got no refusal.
@@ -251,10 +243,9 @@ final class FieldInference {
     List<Message> yes = accepted.stream().map(Exchange::reply).toList();
     List<Message> no =
         exchanges.stream()
-            .filter(
-                it ->
-                    laterTerms(appends, it)
-                        .anyMatch(later -> later.packet.from().equals(it.reply.packet.from())))
+            .filter(it ->
+                laterTerms(appends, it)
+                    .anyMatch(later -> later.packet.from().equals(it.reply.packet.from())))
             .map(Exchange::reply)
             .toList();
     if (yes.isEmpty() || no.isEmpty() || names.isGiven(field) || yes.getFirst().fields.isAnswer()) {
@@ -265,11 +256,9 @@ final class FieldInference {
         unknownNames(yes)
             .filter(name -> !FieldNames.plain(name).matches(".*(term|index|idx|len).*"))
             .filter(name -> !(yes.getFirst().value(name) instanceof Map))
-            .filter(
-                name ->
-                    100 * count(yes, name, values.apply(name))
-                            >= (long) YES_PERCENT_MIN * yes.size()
-                        && count(no, name, values.apply(name)) == 0)
+            .filter(name ->
+                100 * count(yes, name, values.apply(name)) >= (long) YES_PERCENT_MIN * yes.size()
+                    && count(no, name, values.apply(name)) == 0)
             .toList();
     choose(field, fitting).ifPresent(name -> add(field, name, values.apply(name), yes));
   }
@@ -298,10 +287,9 @@ final class FieldInference {
 
   private static Stream<Message> laterTerms(List<Message> requests, Exchange exchange) {
     return requests.stream()
-        .filter(
-            it ->
-                it.term() > exchange.request.term()
-                    && it.packet.micros() < exchange.reply.packet.micros());
+        .filter(it ->
+            it.term() > exchange.request.term()
+                && it.packet.micros() < exchange.reply.packet.micros());
   }
 
   private void infer(Field field, List<Message> messages, Predicate<String> behavesSo) {
@@ -322,14 +310,11 @@ final class FieldInference {
   private static Optional<String> choose(Field field, List<String> fitting) {
     ToDoubleFunction<String> similarity = name -> UnknownFields.similarity(name, field.title);
     return fitting.stream()
-        .filter(
-            name ->
-                fitting.stream()
-                    .allMatch(
-                        other ->
-                            other.equals(name)
-                                || similarity.applyAsDouble(other)
-                                    < similarity.applyAsDouble(name)))
+        .filter(name ->
+            fitting.stream()
+                .allMatch(other ->
+                    other.equals(name)
+                        || similarity.applyAsDouble(other) < similarity.applyAsDouble(name)))
         .findFirst();
   }
 

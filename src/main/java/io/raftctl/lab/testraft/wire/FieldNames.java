@@ -98,11 +98,10 @@ public final class FieldNames {
   public List<String> unused() {
     List<String> seen = known.keySet().stream().map(FieldNames::plain).toList();
     List<String> lines = new ArrayList<>();
-    given.forEach(
-        (field, names) ->
-            names.stream()
-                .filter(name -> !seen.contains(plain(name.replaceFirst("\\s*==.*", ""))))
-                .forEach(name -> lines.add(field.title + " = " + name)));
+    given.forEach((field, names) ->
+        names.stream()
+            .filter(name -> !seen.contains(plain(name.replaceFirst("\\s*==.*", ""))))
+            .forEach(name -> lines.add(field.title + " = " + name)));
     return lines;
   }
 

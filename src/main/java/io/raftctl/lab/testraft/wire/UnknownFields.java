@@ -82,12 +82,10 @@ public final class UnknownFields {
                 Comparator.comparingLong(
                         (Unknown each) -> rpc.stream().filter(each.others::contains).count())
                     .thenComparingDouble(each -> similarity(each.name, field.title)))
-            .ifPresent(
-                best -> {
-                  left.remove(best);
-                  guesses.add(
-                      new Guess(field.title + " = " + Packet.excerpt(best.name), best.message));
-                });
+            .ifPresent(best -> {
+              left.remove(best);
+              guesses.add(new Guess(field.title + " = " + Packet.excerpt(best.name), best.message));
+            });
       }
     }
     return guesses;

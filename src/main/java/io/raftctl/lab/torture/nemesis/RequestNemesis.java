@@ -39,9 +39,8 @@ public final class RequestNemesis implements Nemesis {
   public static List<Fault> choose(@Nullable String words, boolean operators) {
     List<Fault> possible =
         Stream.of(Fault.values())
-            .filter(
-                it ->
-                    it.needs(Access.CLIENT_PORTS) || (operators && it.needs(Access.OPERATOR_PORTS)))
+            .filter(it ->
+                it.needs(Access.CLIENT_PORTS) || (operators && it.needs(Access.OPERATOR_PORTS)))
             .toList();
     List<Fault> wanted =
         words == null ? possible.stream().filter(Fault::isDefault).toList() : Fault.parse(words);

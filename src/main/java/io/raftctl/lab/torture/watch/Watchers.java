@@ -173,13 +173,12 @@ public final class Watchers implements AutoCloseable {
 
   /// Waits until each watch has passed the last changes of its keys.
   private void awaitChanges(List<KeyValue> pairs) throws InterruptedException {
-    await(
-        watcher ->
-            pairs.stream()
-                .filter(pair -> watcher.keys().contains(pair.key()))
-                .mapToLong(KeyValue::modRevision)
-                .max()
-                .orElse(0));
+    await(watcher ->
+        pairs.stream()
+            .filter(pair -> watcher.keys().contains(pair.key()))
+            .mapToLong(KeyValue::modRevision)
+            .max()
+            .orElse(0));
   }
 
   /// Waits until each watch has passed its revision, or has ended.

@@ -174,10 +174,9 @@ public final class JsonGateway {
     var _ =
         deadline
             .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .thenRun(
-                () -> {
-                  replies.end(GuardedCall.PAST_DEADLINE.asRuntimeException());
-                  cancellation.cancel();
-                });
+            .thenRun(() -> {
+              replies.end(GuardedCall.PAST_DEADLINE.asRuntimeException());
+              cancellation.cancel();
+            });
   }
 }

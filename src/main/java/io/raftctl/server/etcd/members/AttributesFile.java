@@ -55,12 +55,11 @@ final class AttributesFile {
       return;
     }
     StringBuilder text = new StringBuilder();
-    all.forEach(
-        (node, member) -> {
-          text.append(node).append(' ').append(URLEncoder.encode(member.name(), UTF_8));
-          member.clientUrls().forEach(url -> text.append(' ').append(url));
-          text.append('\n');
-        });
+    all.forEach((node, member) -> {
+      text.append(node).append(' ').append(URLEncoder.encode(member.name(), UTF_8));
+      member.clientUrls().forEach(url -> text.append(' ').append(url));
+      text.append('\n');
+    });
     try (FileReplacement replacement = FileReplacement.of(file)) {
       replacement.content().write(text.toString().getBytes(UTF_8));
       replacement.finishDurably();

@@ -166,29 +166,26 @@ public final class ClusterMethods {
     return (timeout, reply, failed) ->
         Thread.ofVirtual()
             .name("members")
-            .start(
-                () -> {
-                  try {
-                    MemberRequest request = decode.apply(new MemberChange(served));
-                    // Before the change, because a leader that has removed itself has no time to
-                    // ask. A promotion waits for no silent learner, because kubeadm allows it 2 s.
-                    attributes.refresh(request.promote().isEmpty());
-                    Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
-                    switch (Blocking.await(
-                        service.attempt(request, limit, caller.cancellation()))) {
-                      case Answer.Done _ -> reply.complete(encode.apply(request));
-                      case Answer.Denied _ ->
-                          throw new RequestException(EtcdError.MEMBERS_NOT_READY);
-                      case Answer.Unavailable _ when !request.promote().isEmpty() ->
-                          throw new RequestException(EtcdError.LEARNER_NOT_READY);
-                      case Answer other -> failed.accept(other);
-                    }
-                  } catch (RequestException problem) {
-                    reply.completeExceptionally(asInEtcd(problem));
-                  } catch (InterruptedException | RuntimeException failure) {
-                    reply.completeExceptionally(failure);
-                  }
-                });
+            .start(() -> {
+              try {
+                MemberRequest request = decode.apply(new MemberChange(served));
+                // Before the change, because a leader that has removed itself has no time to
+                // ask. A promotion waits for no silent learner, because kubeadm allows it 2 s.
+                attributes.refresh(request.promote().isEmpty());
+                Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
+                switch (Blocking.await(service.attempt(request, limit, caller.cancellation()))) {
+                  case Answer.Done _ -> reply.complete(encode.apply(request));
+                  case Answer.Denied _ -> throw new RequestException(EtcdError.MEMBERS_NOT_READY);
+                  case Answer.Unavailable _ when !request.promote().isEmpty() ->
+                      throw new RequestException(EtcdError.LEARNER_NOT_READY);
+                  case Answer other -> failed.accept(other);
+                }
+              } catch (RequestException problem) {
+                reply.completeExceptionally(asInEtcd(problem));
+              } catch (InterruptedException | RuntimeException failure) {
+                reply.completeExceptionally(failure);
+              }
+            });
   }
 
   private static RequestException asInEtcd(RequestException problem) {

@@ -140,11 +140,10 @@ public final class LeaseService {
             caller,
             atLeader(keys -> state(keys, id, withKeys)),
             to -> link.timeToLive(to, id, withKeys))
-        .thenApply(
-            state -> {
-              state.keys.forEach(key -> caller.requireRead(KeyRange.key(key)));
-              return state;
-            });
+        .thenApply(state -> {
+          state.keys.forEach(key -> caller.requireRead(KeyRange.key(key)));
+          return state;
+        });
   }
 
   private State state(KeySpace keys, long id, boolean withKeys) {

@@ -74,16 +74,15 @@ public final class ChangeNotifier {
     this.store = store;
     this.histories = new CompactedHistories(store, background);
     RepeatedTask reports = new RepeatedTask(background, this::reportAll, this::pause);
-    store.onChange(
-        () -> {
-          histories.changed(isWatched);
-          if (store.keySpace() == null && isWatched) {
-            wasEmpty.set(true);
-          }
-          if (isWatched) {
-            reports.request();
-          }
-        });
+    store.onChange(() -> {
+      histories.changed(isWatched);
+      if (store.keySpace() == null && isWatched) {
+        wasEmpty.set(true);
+      }
+      if (isWatched) {
+        reports.request();
+      }
+    });
   }
 
   /// Reports all changes that are applied after this call, and perhaps some earlier ones.

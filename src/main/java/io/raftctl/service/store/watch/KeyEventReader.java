@@ -69,10 +69,9 @@ public final class KeyEventReader implements AutoCloseable {
   /// Does not wait for the notifier, which may be busy.
   @Override
   public void close() {
-    background.soon(
-        () -> {
-          notifier.remove(watch.keys(), watch);
-          notifier.remove(wake);
-        });
+    background.soon(() -> {
+      notifier.remove(watch.keys(), watch);
+      notifier.remove(wake);
+    });
   }
 }

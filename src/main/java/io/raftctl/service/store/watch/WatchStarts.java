@@ -59,14 +59,13 @@ public final class WatchStarts {
     var _ =
         newestRevision
             .apply(Caller.NODE)
-            .whenComplete(
-                (found, failure) -> {
-                  askNext();
-                  if (failure == null) {
-                    answer.complete(found);
-                  } else {
-                    answer.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((found, failure) -> {
+              askNext();
+              if (failure == null) {
+                answer.complete(found);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            });
   }
 }

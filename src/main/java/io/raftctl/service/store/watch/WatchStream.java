@@ -425,13 +425,10 @@ final class WatchStream implements RequestStream<WatchRequest> {
     List<KeyChange> events = new ArrayList<>(batch.events());
     // As in etcd, the value before the oldest revision is compacted. A new key has no previous
     // value, even if the same transaction deleted it first.
-    events.replaceAll(
-        event ->
-            watch.options().previous()
-                    && event.revision() > compacted
-                    && event.pair().version() != 1
-                ? event
-                : new KeyChange(event.pair(), null));
+    events.replaceAll(event ->
+        watch.options().previous() && event.revision() > compacted && event.pair().version() != 1
+            ? event
+            : new KeyChange(event.pair(), null));
     client.send(
         new WatchReply.Events(watch.id(), batch.revision(), events, watch.options().fragments()));
   }

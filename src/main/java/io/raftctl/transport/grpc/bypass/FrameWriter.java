@@ -142,11 +142,10 @@ public final class FrameWriter {
     if (!isFlushPlanned) {
       isFlushPlanned = true;
       ctx.executor()
-          .execute(
-              () -> {
-                isFlushPlanned = false;
-                flush();
-              });
+          .execute(() -> {
+            isFlushPlanned = false;
+            flush();
+          });
     }
   }
 

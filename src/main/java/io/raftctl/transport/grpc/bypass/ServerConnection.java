@@ -95,11 +95,10 @@ public final class ServerConnection {
   public List<ServerStream.Listener> streamListeners() {
     List<ServerStream.Listener> all = new ArrayList<>();
     try {
-      http2.forEachActiveStream(
-          open -> {
-            listenerOf(open).ifPresent(all::add);
-            return true;
-          });
+      http2.forEachActiveStream(open -> {
+        listenerOf(open).ifPresent(all::add);
+        return true;
+      });
     } catch (Http2Exception e) {
       throw new AssertionError("the visitor throws nothing", e);
     }

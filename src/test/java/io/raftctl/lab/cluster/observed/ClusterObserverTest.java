@@ -46,13 +46,12 @@ class ClusterObserverTest {
         """
             .formatted(id, role, term, lastIndex, lastTerm);
     ScriptedNode node =
-        ScriptedNode.start(
-            request ->
-                switch (request.target()) {
-                  case "GET /v1/status" -> new Reply.Json(200, status);
-                  case "GET /v1/members" -> new Reply.Json(200, members.getOrDefault(id, "{}"));
-                  default -> new Reply.Close();
-                });
+        ScriptedNode.start(request ->
+            switch (request.target()) {
+              case "GET /v1/status" -> new Reply.Json(200, status);
+              case "GET /v1/members" -> new Reply.Json(200, members.getOrDefault(id, "{}"));
+              default -> new Reply.Close();
+            });
     nodes.add(node);
     return node.endpoint().toString();
   }

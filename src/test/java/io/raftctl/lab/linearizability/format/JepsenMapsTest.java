@@ -213,13 +213,12 @@ class JepsenMapsTest {
 
   @Test
   void writeWithoutAnyValueIsRefused() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    ":type :invoke, :f :write, :value nil",
-                    ":type :info, :f :write, :value nil",
-                    ":type :invoke, :f :write, :value nil",
-                    ":type :ok, :f :write, :value 5"))
+    assertThatThrownBy(() ->
+            read(
+                ":type :invoke, :f :write, :value nil",
+                ":type :info, :f :write, :value nil",
+                ":type :invoke, :f :write, :value nil",
+                ":type :ok, :f :write, :value 5"))
         .isInstanceOf(HistoryException.class)
         .hasMessageStartingWith("line 1: the written value is unknown");
   }
@@ -236,15 +235,14 @@ class JepsenMapsTest {
         "#etcd.Kv {:v 5} | is a list, a map or a set, but every write has a plain value",
       })
   void answerWithMoreThanTheValueIsRefused(String answer, String complaint) {
-    assertThatThrownBy(
-            () ->
-                read(
-                    ":type :invoke, :f :write, :value 5",
-                    ":type :ok, :f :write, :value 5",
-                    ":type :invoke, :f :cas, :value [5 5]",
-                    ":type :ok, :f :cas, :value [5 5]",
-                    ":type :invoke, :f :read, :value nil",
-                    ":type :ok, :f :read, :value " + answer))
+    assertThatThrownBy(() ->
+            read(
+                ":type :invoke, :f :write, :value 5",
+                ":type :ok, :f :write, :value 5",
+                ":type :invoke, :f :cas, :value [5 5]",
+                ":type :ok, :f :cas, :value [5 5]",
+                ":type :invoke, :f :read, :value nil",
+                ":type :ok, :f :read, :value " + answer))
         .isInstanceOf(HistoryException.class)
         .hasMessageStartingWith("line 6: the :value " + answer + " " + complaint);
   }

@@ -48,13 +48,12 @@ class NemesisFaultsTest {
     }
     assertThat(
             faults.faults().stream()
-                .map(
-                    it ->
-                        "%s %d-%s"
-                            .formatted(
-                                it.what(),
-                                it.begin(),
-                                it.end() == Operation.OPEN ? "" : Long.toString(it.end())))
+                .map(it ->
+                    "%s %d-%s"
+                        .formatted(
+                            it.what(),
+                            it.begin(),
+                            it.end() == Operation.OPEN ? "" : Long.toString(it.end())))
                 .collect(Collectors.joining(", ")))
         .isEqualTo(spans);
   }

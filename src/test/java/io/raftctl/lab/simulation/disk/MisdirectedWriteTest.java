@@ -89,12 +89,11 @@ final class MisdirectedWriteTest {
   private void requireAllBut(SimulatedDisk disk, String what, List<EntryId> lost) {
     try (LogStore log = open(disk)) {
       assertThat(log.damaged().stream().map(DamagedEntry::id)).as(what).isEqualTo(lost);
-      synced.forEach(
-          (index, entry) -> {
-            if (!lost.contains(entry.id())) {
-              assertThat(log.read(index, index, 0)).as(what).isEqualTo(List.of(entry));
-            }
-          });
+      synced.forEach((index, entry) -> {
+        if (!lost.contains(entry.id())) {
+          assertThat(log.read(index, index, 0)).as(what).isEqualTo(List.of(entry));
+        }
+      });
     }
   }
 

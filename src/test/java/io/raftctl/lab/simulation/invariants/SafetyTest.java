@@ -251,10 +251,8 @@ class SafetyTest {
       leader.step(List.of(new Input.Propose(index, entries.getLast().data())));
     }
     store.write(null, entries);
-    assertThatCode(
-            () ->
-                new NodeInvariants(leader, store, RaftConfig.Limits.DEFAULT)
-                    .check(List.of(), 0, true))
+    assertThatCode(() ->
+            new NodeInvariants(leader, store, RaftConfig.Limits.DEFAULT).check(List.of(), 0, true))
         .doesNotThrowAnyException();
     RaftConfig.Limits tight = new RaftConfig.Limits(1_000, 1_000, 10_000, 1_000_000);
     assertThatThrownBy(() -> new NodeInvariants(leader, store, tight).check(List.of(), 0, true))

@@ -146,9 +146,8 @@ class BlockRepairSimulationTest {
     world.pass(SECOND);
     SimulatedDisk disk = member.storage();
     for (String name : disk.contents().stream().filter(SnapshotNames::isName).toList()) {
-      assertThatCode(
-              () ->
-                  SnapshotStore.inspect(disk, SimulatedNode.CLUSTER, name, SnapshotReader::verify))
+      assertThatCode(() ->
+              SnapshotStore.inspect(disk, SimulatedNode.CLUSTER, name, SnapshotReader::verify))
           .as(name)
           .doesNotThrowAnyException();
     }

@@ -23,17 +23,16 @@ public final class Bugs {
 
   /// A follower acknowledges an entry that it does not have.
   public static final InjectedBug MORE_IS_ACCEPTED_THAN_IS_SYNCED =
-      onMessages(
-          message ->
-              message instanceof Message.AppendAccepted accepted
-                  ? new Message.AppendAccepted(
-                      accepted.from(),
-                      accepted.to(),
-                      accepted.term(),
-                      accepted.matchIndex() + 1,
-                      accepted.heldIndex() + 1,
-                      accepted.counts())
-                  : message);
+      onMessages(message ->
+          message instanceof Message.AppendAccepted accepted
+              ? new Message.AppendAccepted(
+                  accepted.from(),
+                  accepted.to(),
+                  accepted.term(),
+                  accepted.matchIndex() + 1,
+                  accepted.heldIndex() + 1,
+                  accepted.counts())
+              : message);
 
   /// A repeated request runs again.
   public static final InjectedBug SESSIONS_REMEMBER_NOTHING =
@@ -44,10 +43,9 @@ public final class Bugs {
 
   /// The log syncs a file that it has closed.
   public static final InjectedBug CLOSED_FILE_IS_SYNCED =
-      onSyncs(
-          () -> {
-            throw StorageException.failed(new IOException("the log: is closed"));
-          });
+      onSyncs(() -> {
+        throw StorageException.failed(new IOException("the log: is closed"));
+      });
 
   /// A node answers every read from its own state.
   public static final InjectedBug EVERY_READ_IS_STALE =
@@ -98,12 +96,11 @@ public final class Bugs {
   }
 
   private static InjectedBug votes(boolean granted) {
-    return onMessages(
-        message ->
-            message instanceof Message.VoteReply vote
-                ? new Message.VoteReply(
-                    vote.from(), vote.to(), vote.term(), granted, vote.incarnation())
-                : message);
+    return onMessages(message ->
+        message instanceof Message.VoteReply vote
+            ? new Message.VoteReply(
+                vote.from(), vote.to(), vote.term(), granted, vote.incarnation())
+            : message);
   }
 
   /// @param change applied to each sent message

@@ -155,13 +155,12 @@ final class MixedDirectories {
                 RestoreOptions.NONE),
             options);
         List<EntryId> log = new ArrayList<>();
-        data.entries(
-            entry -> {
-              world
-                  .safety()
-                  .entryWritten(node.id(), entry, log.isEmpty() ? EntryId.NONE : log.getLast());
-              log.add(entry.id());
-            });
+        data.entries(entry -> {
+          world
+              .safety()
+              .entryWritten(node.id(), entry, log.isEmpty() ? EntryId.NONE : log.getLast());
+          log.add(entry.id());
+        });
         world.safety().disk(node.id()).synced(new HardState(data.newTerm(), null), log);
       } catch (IOException e) {
         throw new UncheckedIOException(e);

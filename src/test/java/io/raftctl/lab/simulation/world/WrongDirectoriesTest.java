@@ -242,12 +242,10 @@ class WrongDirectoriesTest {
       world.pass(2 * PAUSE);
       assertThat(world.machines())
           .as("run %d", run)
-          .allSatisfy(
-              node -> {
-                assertThat(read(node)).isNotNull();
-                assertThat(node.members().identity())
-                    .isEqualTo(world.safety().members().identity());
-              });
+          .allSatisfy(node -> {
+            assertThat(read(node)).isNotNull();
+            assertThat(node.members().identity()).isEqualTo(world.safety().members().identity());
+          });
     }
   }
 }

@@ -229,10 +229,8 @@ class JudgeTest {
 
     assertThat(Course.NAMES).contains(lesson);
     Named.find(Rule.values(), rule.word())
-        .ifPresent(
-            same ->
-                assertThat(lesson)
-                    .isEqualTo(Course.NAMES.get(List.of(Rule.values()).indexOf(same))));
+        .ifPresent(same ->
+            assertThat(lesson).isEqualTo(Course.NAMES.get(List.of(Rule.values()).indexOf(same))));
     assertThat(Files.readString(Path.of("docs/reference/test-raft.md")))
         .contains("`" + rule.word() + "`");
   }

@@ -72,11 +72,10 @@ public final class SampleProgram {
     BlockingQueue<String> input = new LinkedBlockingQueue<>();
     Thread reader =
         Thread.ofPlatform()
-            .start(
-                () ->
-                    new BufferedReader(new InputStreamReader(System.in, UTF_8))
-                        .lines()
-                        .forEach(input::add));
+            .start(() ->
+                new BufferedReader(new InputStreamReader(System.in, UTF_8))
+                    .lines()
+                    .forEach(input::add));
     while (reader.isAlive()) {
       String line = input.poll(5, TimeUnit.MILLISECONDS);
       if (line != null) {

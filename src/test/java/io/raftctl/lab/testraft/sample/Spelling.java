@@ -23,16 +23,15 @@ record Spelling(Set<? extends Enum<?>> traits) {
       Stream.concat(INDEXES.stream(), NUMBERS.stream()).forEach(it -> fields.put(name(it), 0));
       FLAGS.forEach(it -> fields.put(name(it), false));
     }
-    body.forEach(
-        (field, value) -> {
-          if (!ENVELOPE.contains(field)) {
-            fields.put(
-                name(field),
-                INDEXES.contains(field) ? (Object) (body.getInt(field) + offset(field)) : value);
-          } else if (!traits.contains(Trait.NO_IN_REPLY_TO)) {
-            wire.put(field, value);
-          }
-        });
+    body.forEach((field, value) -> {
+      if (!ENVELOPE.contains(field)) {
+        fields.put(
+            name(field),
+            INDEXES.contains(field) ? (Object) (body.getInt(field) + offset(field)) : value);
+      } else if (!traits.contains(Trait.NO_IN_REPLY_TO)) {
+        wire.put(field, value);
+      }
+    });
     if (traits.contains(Trait.OWN_FIELDS)) {
       fields.computeIfPresent(name("success"), (_, yes) -> yes.equals(true) ? "fine" : "no");
     }

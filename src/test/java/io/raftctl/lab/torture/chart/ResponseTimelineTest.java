@@ -57,11 +57,10 @@ class ResponseTimelineTest {
     assertThat(answers().stream().mapToInt(it -> it).sum()).isEqualTo(2 * seconds);
     assertThat(points.stream().filter(it -> it.answers() > 0 && it.answers() % 2 == 0))
         .isNotEmpty()
-        .allSatisfy(
-            point -> {
-              assertThat(point.medianMicros()).isCloseTo(1000, withinPercentage(1));
-              assertThat(point.p99Micros()).isCloseTo(100_000, withinPercentage(1));
-            });
+        .allSatisfy(point -> {
+          assertThat(point.medianMicros()).isCloseTo(1000, withinPercentage(1));
+          assertThat(point.p99Micros()).isCloseTo(100_000, withinPercentage(1));
+        });
   }
 
   /// The answer to a retry has the term of the first attempt, which may be an old one.
