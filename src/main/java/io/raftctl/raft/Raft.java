@@ -541,11 +541,10 @@ public final class Raft {
 
   /// The last entry that each peer is known to have synced; empty if this node does not lead.
   public Map<NodeId, Long> matchIndexes() {
-    if (!(state.role instanceof Role.Leader leader)) {
-      return Map.of();
-    }
     Map<NodeId, Long> matches = new TreeMap<>();
-    leader.peers.forEach((peer, progress) -> matches.put(peer, progress.matchIndex()));
+    if (state.role instanceof Role.Leader leader) {
+      leader.peers.forEach((peer, progress) -> matches.put(peer, progress.matchIndex()));
+    }
     return matches;
   }
 

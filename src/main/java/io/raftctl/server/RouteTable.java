@@ -235,7 +235,7 @@ final class RouteTable {
     for (String path : List.of("/livez", "/livez/*", "/readyz", "/readyz/*")) {
       table.add(blocking("* " + path, READ, probe::checks).takesAny().with(TEXT, WITHOUT_USER));
     }
-    return table;
+    return List.copyOf(table);
   }
 
   /// A port for monitoring is often open to more hosts than the other ports, so it has few routes.

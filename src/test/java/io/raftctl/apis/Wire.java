@@ -237,7 +237,7 @@ final class Wire implements AutoCloseable {
       JsonFormat.parser().merge(objects.next().toString(), message);
       messages.add(message.build().toByteArray());
     }
-    return messages;
+    return List.copyOf(messages);
   }
 
   private static String json(Message message) {

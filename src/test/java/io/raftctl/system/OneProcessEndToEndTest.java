@@ -52,7 +52,7 @@ class OneProcessEndToEndTest {
         words.addAll(List.of("-cp", JAR + ":" + tests, "io.raftctl.LaunchTest$OnOldJava"));
       }
     }
-    return words;
+    return List.copyOf(words);
   }
 
   private Order order(List<String> program, String line) {

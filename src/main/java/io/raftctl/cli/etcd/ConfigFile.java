@@ -102,7 +102,7 @@ final class ConfigFile {
       for (NodeTuple pair : mapping.getValue()) {
         all.addAll(key(pair).equals("<<") ? pairs(pair.getValueNode(), merges + 1) : List.of(pair));
       }
-      return all;
+      return List.copyOf(all);
     }
     if (node instanceof ScalarNode && text(node).isEmpty()) {
       return List.of();

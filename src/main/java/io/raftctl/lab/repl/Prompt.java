@@ -174,8 +174,8 @@ public final class Prompt {
             .dumb(true)
             .nativeSignals(true)
             .build();
-    if (terminal.getWidth() == 0) {
-      terminal.setSize(new Size(COLUMNS, ROWS)); // Some shells in containers report no size.
+    if (terminal.getColumns() == 0) {
+      terminal.setSize(Size.of(COLUMNS, ROWS)); // Some shells in containers report no size.
     }
     return terminal;
   }

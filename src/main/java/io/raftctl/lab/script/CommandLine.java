@@ -19,7 +19,7 @@ public interface CommandLine {
   /// The words of which the first argument of a command must be one, such as the actions of
   /// `member`; empty if it may be any word.
   ///
-  /// @param name one of `names`
+  /// @param name one of [#names]
   List<String> choices(String name);
 
   /// Runs one command in this process, and returns its exit code. The command writes its own output

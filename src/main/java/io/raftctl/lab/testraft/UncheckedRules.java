@@ -53,7 +53,7 @@ public final class UncheckedRules {
     if (network.last(VOTE.and(packet -> !packet.rpc().log().isEmpty())).isEmpty()) {
       all.add("votes for older logs (lastLogIndex, lastLogTerm)");
     }
-    return all;
+    return List.copyOf(all);
   }
 
   /// Lists those of the fields that were not recognized, or else all of them.

@@ -126,7 +126,7 @@ public final class WatchMethod {
       }
     }
     fragments.add(fragment(events, all.subList(first, all.size()), false));
-    return fragments;
+    return List.copyOf(fragments);
   }
 
   private Object fragment(WatchReply.Events events, List<KeyChange> part, boolean moreFollow) {

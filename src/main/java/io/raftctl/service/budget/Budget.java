@@ -223,7 +223,7 @@ public final class Budget {
           break;
         }
       }
-      return served;
+      return List.copyOf(served);
     }
   }
 }

@@ -125,7 +125,7 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
       List<String> words = new ArrayList<>();
       cacheOfThisProcess(place).ifPresent(words::add);
       words.addAll(List.of("-jar", place.toString()));
-      return words;
+      return List.copyOf(words);
     } catch (URISyntaxException e) {
       throw new IllegalStateException("this program's location is not a URI: " + source, e);
     }

@@ -14,10 +14,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The value of one key, with `get`, `put`, `cas`, `incr`, and `append` to a text. If there is no
+/// The value of one key, with `get`, `put`, `cas`, `incr`, and appending to a text. If there is no
 /// value, a `get` may answer nil or an empty text.
 ///
-/// @param appends whether the object has `append`
+/// @param appends whether the object supports appending
 record KeyValueModel(boolean appends, Value initial) implements Model<Value> {
 
   @Override

@@ -57,7 +57,7 @@ public final class JsonMessages {
       while (parts.hasNext()) {
         messages.add(message(parts.next(), prototype));
       }
-      return messages;
+      return List.copyOf(messages);
     } catch (InvalidProtocolBufferException | JsonParseException e) {
       // The message of an exception with a cause begins with the name of a Java class.
       Throwable reason = e.getCause() == null ? e : e.getCause();
@@ -150,16 +150,17 @@ public final class JsonMessages {
     String separator = "";
     for (Object element : field.isRepeated() ? (List<?>) value : List.of(value)) {
       text.append(separator);
-      if (element instanceof ByteString bytes) {
-        printBase64(bytes.newInput(), text.append('"'));
-        text.append('"');
-      } else if (element instanceof ShortMessage message) {
-        print(message.toMessage(), text);
-      } else if (element instanceof LargeValue large) {
-        printBase64(large.open(), text.append('"'));
-        text.append('"');
-      } else {
-        print(element, text);
+      switch (element) {
+        case ByteString bytes -> {
+          printBase64(bytes.newInput(), text.append('"'));
+          text.append('"');
+        }
+        case ShortMessage message -> print(message.toMessage(), text);
+        case LargeValue large -> {
+          printBase64(large.open(), text.append('"'));
+          text.append('"');
+        }
+        default -> print(element, text);
       }
       separator = ",";
     }
