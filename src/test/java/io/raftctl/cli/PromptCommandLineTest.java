@@ -251,7 +251,7 @@ class PromptCommandLineTest {
     assertThat(run("get --help", unreachable)).isZero();
     assertThat(out.toString(UTF_8))
         .contains("\nUsage: get [")
-        .contains("\n  get greeting\n", "\n  value=$(raftctl get greeting) || ");
+        .contains("\n  get greeting --wait 1m\n", "\n  value=$(raftctl get greeting) || ");
   }
 
   @Test

@@ -28,6 +28,7 @@ class UsageTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "stauts                | unknown command 'stauts'; did you mean 'status'?",

@@ -26,7 +26,7 @@ class RaftFormatsTest {
 
   /// The version after the newest one stands for a later release.
   @Test
-  void silentMemberHoldsBackFormatsAboveTheFloor() {
+  void silentMemberHoldsBackNewerFormats() {
     IntStream.rangeClosed(1, 3).forEach(cluster::upgrade);
     cluster.campaign(1);
     settle(1);
@@ -38,7 +38,7 @@ class RaftFormatsTest {
     cluster.campaign(1);
     settle(1);
 
-    assertThat(formats(1)).isEqualTo(FormatVersion.FLOOR);
+    assertThat(formats(1)).isEqualTo(FormatVersion.NEWEST);
     assertThat(cluster.raft(1).membersWithOldFormats()).containsExactly(id(3));
   }
 

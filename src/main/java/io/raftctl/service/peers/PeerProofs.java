@@ -13,7 +13,8 @@ import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerProof;
 import java.security.MessageDigest;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /// Makes and checks the proofs of members that have no certificate. With Auth on, a sender needs
@@ -30,7 +31,7 @@ final class PeerProofs {
   /// Other machines choose the ids and addresses, so the caches are limited.
   private static final int CACHED_MAX = 256;
 
-  private record Signed(String key, NodeId from, NodeId to, @Nullable Address address) {}
+  private record Signature(String key, @Nullable Address address, String text) {}
 
   private record Secret(String text, String hash) {}
 
@@ -43,8 +44,9 @@ final class PeerProofs {
   private final String seed = Tokens.create();
 
   // Each batch of messages needs these, in both nodes.
-  private final Map<Signed, String> signatures = new ConcurrentHashMap<>();
-  private final Map<NodeId, Secret> secrets = new ConcurrentHashMap<>();
+  private final Map<NodeId, Signature> sent = new ConcurrentSkipListMap<>();
+  private final Map<NodeId, Signature> expected = new ConcurrentSkipListMap<>();
+  private final Map<NodeId, Secret> secrets = new ConcurrentSkipListMap<>();
 
   PeerProofs(NodeId self, Node local, KnownMembers known, PeerResponses responses) {
     this.self = self;
@@ -78,10 +80,9 @@ final class PeerProofs {
   }
 
   private boolean hasSigned(Greeting sender) {
-    String expected = signature(sender.id(), self, sender.address());
-    return !expected.isEmpty()
-        && MessageDigest.isEqual(
-            expected.getBytes(UTF_8), sender.proof().signature().getBytes(UTF_8));
+    String right = signature(sender.id(), self, sender.address());
+    return !right.isEmpty()
+        && MessageDigest.isEqual(right.getBytes(UTF_8), sender.proof().signature().getBytes(UTF_8));
   }
 
   private boolean answersAtItsAddress(Greeting sender) {
@@ -97,10 +98,18 @@ final class PeerProofs {
     if (users.loginKey().isEmpty()) {
       return "";
     }
-    return limited(signatures)
-        .computeIfAbsent(
-            new Signed(users.loginKey(), from, to, address),
-            _ -> users.sign("peer %s %s %s".formatted(from, to, address)));
+    Map<NodeId, Signature> cache = limited(from.equals(self) ? sent : expected);
+    NodeId peer = from.equals(self) ? to : from;
+    Signature last = cache.get(peer);
+    if (last == null
+        || !last.key.equals(users.loginKey())
+        || !Objects.equals(last.address, address)) {
+      last =
+          new Signature(
+              users.loginKey(), address, users.sign("peer %s %s %s".formatted(from, to, address)));
+      cache.put(peer, last);
+    }
+    return last.text;
   }
 
   private Secret secret(NodeId peer) {

@@ -13,6 +13,7 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -101,10 +102,11 @@ public final class LocalFiles {
       if (!files.allMatch(ignore::equals)) {
         return false;
       }
-    }
-    if (Files.exists(ignore)
-        && new String(Files.readAllBytes(ignore), US_ASCII).equals(IGNORE_ALL)) {
-      Files.delete(ignore);
+      if (new String(Files.readAllBytes(ignore), US_ASCII).equals(IGNORE_ALL)) {
+        Files.delete(ignore);
+      }
+    } catch (NoSuchFileException e) {
+      // It had no such file, or another process has deleted it.
     }
     return Files.notExists(ignore);
   }

@@ -116,6 +116,7 @@ class CertCommandTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "cert init                            | certs has a CA already",

@@ -121,6 +121,7 @@ class EtcdFlagsTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "--nonsense=1                 | unknown option '--nonsense=1'",

@@ -178,6 +178,7 @@ class ExplainCommandTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       textBlock =
           """

@@ -23,6 +23,7 @@ class TokenCommandTest {
   /// rights.
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "token create                       | --role is missing; use read, write",

@@ -212,6 +212,7 @@ class ScenarioCommandTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "frobnicate | 2 | no command 'frobnicate' for a simulated cluster",
@@ -346,6 +347,7 @@ class ScenarioCommandTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "run | 'scenario run' needs a script",

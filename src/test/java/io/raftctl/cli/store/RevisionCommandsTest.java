@@ -183,14 +183,16 @@ class RevisionCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "lease grant, 'lease grant' needs one time",
-    "lease grant 1s, '1s' is not a duration from 2s to 365d",
-    "lease revoke, 'lease revoke' needs one id of a lease",
-    "lease revoke x, 'x' is not the id of a lease",
-    "lease ls --once, 'lease ls' does not take --once; use it with 'lease keepalive'",
-    "compact now, 'now' is not a whole number of 0 or more",
-  })
+  @CsvSource(
+      quoteCharacter = '`',
+      value = {
+        "lease grant, 'lease grant' needs one time",
+        "lease grant 1s, '1s' is not a duration from 2s to 365d",
+        "lease revoke, 'lease revoke' needs one id of a lease",
+        "lease revoke x, 'x' is not the id of a lease",
+        "lease ls --once, 'lease ls' does not take --once; use it with 'lease keepalive'",
+        "compact now, 'now' is not a whole number of 0 or more",
+      })
   void wrongArgumentsAreReported(String line, String message) {
     Run run = new Shell(Map.of()).run(line.split(" "));
 

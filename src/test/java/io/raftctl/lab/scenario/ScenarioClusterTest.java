@@ -29,6 +29,7 @@ class ScenarioClusterTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "repeat x put k v | usage: repeat N LINE, with N up to 999999;"

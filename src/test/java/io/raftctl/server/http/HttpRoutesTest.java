@@ -491,6 +491,7 @@ class HttpRoutesTest {
 
   @ParameterizedTest
   @CsvSource(
+      quoteCharacter = '`',
       delimiter = '|',
       value = {
         "{\"node\": \"9\"}|404|there is no node 9",

@@ -398,8 +398,6 @@ public record ClusterDirectory(Path path) {
       if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
         LocalFiles.deleteIfUnused(path);
       }
-    } catch (NoSuchFileException e) {
-      // Another process has deleted it.
     } catch (IOException e) {
       throw FileErrors.failed("cannot remove " + path, e);
     }

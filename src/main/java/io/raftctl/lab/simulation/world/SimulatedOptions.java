@@ -4,7 +4,6 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Problem;
 import io.raftctl.api.status.Members;
-import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.lifecycle.InitialMembers;
@@ -36,9 +35,9 @@ public final class SimulatedOptions implements InitialMembers.Flags {
   private String cluster = SimulatedNode.CLUSTER;
   private boolean isOfEtcdCommand;
 
-  /// Whether `raftctl node` has `--bootstrap-majority`. Stories need it, because they cut links
-  /// before the first election. So only worlds with random partitions leave it out.
-  private boolean bootstrapsWithMajority;
+  /// Whether `raftctl node` has `--bootstrap-majority`. Scripts need it, because they may cut links
+  /// before the first election.
+  private boolean bootstrapsWithMajority = true;
 
   /// The content of the file `initial-cluster`; null if there is none.
   private @Nullable InitialMembers stored;
@@ -50,7 +49,6 @@ public final class SimulatedOptions implements InitialMembers.Flags {
     this.node = node;
     this.world = world;
     this.id = id;
-    this.bootstrapsWithMajority = !world.config().has(FaultConfig.PARTITIONS);
   }
 
   void setPeers(@Nullable SortedMap<NodeId, Address> others) {
