@@ -212,7 +212,7 @@ final class PageServer implements Routes, AutoCloseable {
 
   /// Passes the request to the node that its parameter names. Without the parameter, the leader
   /// gets it, or else the first node that takes it. Paused nodes are left out: they accept
-  /// requests, but do not answer them.
+  /// requests, but do not answer them. A read goes to the next node if its node ends.
   private RouteResponse forward(RouteRequest request) {
     request.requireParameters(List.of("node"));
     String only = request.query().get("node");
@@ -228,7 +228,8 @@ final class PageServer implements Routes, AutoCloseable {
           return new RouteResponse(answer.status(), "application/json", answer.body());
         }
         case Exchange.Answered _ -> obstacle = "no node leads";
-        case Exchange.Failed(Problem lost) when lost.code() == ErrorCode.INDETERMINATE ->
+        case Exchange.Failed(Problem lost)
+            when body != null && lost.code() == ErrorCode.INDETERMINATE ->
             throw new RequestException(
                 ErrorCode.INDETERMINATE, lost.message(), "it may still take effect");
         case Exchange.Failed(Problem unsent) -> obstacle = unsent.message();

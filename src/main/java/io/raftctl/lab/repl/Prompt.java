@@ -171,6 +171,8 @@ public final class Prompt {
             .stdoutEncoding(UTF_8)
             .stderrEncoding(UTF_8)
             .providers("ffm,exec")
+            // Asking the terminal for this feature would delay the first prompt.
+            .graphemeCluster(false)
             .dumb(true)
             .nativeSignals(true)
             .build();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
 import io.raftctl.cli.page.EventRecording;
+import io.raftctl.client.ScriptedNode;
+import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess.State;
@@ -30,6 +32,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,28 @@ class PageServerTest {
       }
     }
     assertThat(post("v1/process", "{'node':'1','action':'kill'}").body()).contains("\"down\"");
+  }
+
+  @Test
+  void readGoesToTheNextNodeIfItsNodeEnds() throws Exception {
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    Function<ScriptedNode.Request, Reply> script =
+        request ->
+            request.target().equals("GET /v1/health") && hasEnded.getAndSet(true)
+                ? new Reply.Json(200, "{}")
+                : new Reply.Close();
+    try (ScriptedNode _ = ScriptedNode.start(portOf("1"), script);
+        ScriptedNode _ = ScriptedNode.start(portOf("2"), script);
+        HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest health = HttpRequest.newBuilder(server.address().resolve("/v1/health")).build();
+
+      assertThat(client.send(health, BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+    }
+  }
+
+  private ServerSocket portOf(String node) throws IOException {
+    int port = cluster.node(node).orElseThrow().description().port();
+    return new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
   }
 
   /// A reader may press a key of the page twice.
