@@ -122,13 +122,24 @@ public final class ProcessTree implements AutoCloseable {
           if (now != null) {
             (input.equals(commands) ? readers : others).add(now);
           }
-          String children = read(tasks + thread + "/children");
-          left.addAll(children.isEmpty() ? List.of() : List.of(children.split(" ")));
+          String listed = read(tasks + thread + "/children");
+          List<String> children = listed.isEmpty() ? List.of() : List.of(listed.split(" "));
+          boolean waitsForChild = now == null && threads.length == 1 && !input.equals(NO_INPUT);
+          // A child that is waited for is no background, even if it has no input or is just ending.
+          if (!all
+              && waitsForChild
+              && children.stream().map(ProcessTree::input).allMatch(NO_INPUT::equals)) {
+            return Activity.BUSY;
+          }
+          left.addAll(children);
         } catch (IOException e) {
           close(); // The process may have ended, and then its files cannot be read.
           return new File(tasks + thread).exists() ? Activity.UNKNOWN : Activity.BUSY;
         }
       }
+    }
+    if (!all && readers.isEmpty()) {
+      return Activity.BUSY; // A shell redirects its own input while it runs `CMD </dev/null`.
     }
     if (!all && readers.contains(Activity.READS)) {
       others.add(Activity.READS);

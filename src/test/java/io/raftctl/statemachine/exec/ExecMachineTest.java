@@ -138,6 +138,7 @@ class ExecMachineTest {
         "echo 1; sleep 0.3; echo 2;; *) echo $l;; esac; done",
         "sleep 100 & yes >/dev/null & echo 1; sleep 0.3; echo 2;; *) echo $l;; esac; done",
         "(echo 1; sleep 0.1; echo 2);; *) echo $l;; esac; done | sed -u s/x/y/ | sed -u s/x/y/",
+        "echo 1; sleep 0.3 </dev/null; echo 2;; *) echo $l;; esac; done | sed -u s/x/y/",
       })
   void secondReplyLineIsAnErrorEvenIfItIsLate(String program) {
     assertRefusesTheFirst(program, "wrote 2 lines");
@@ -364,5 +365,14 @@ class ExecMachineTest {
         .isInstanceOf(NoStateException.class)
         .hasMessage("its answer has no text in \"state\"");
     assertThat(machine.apply(2, bytes("x"))).isEqualTo(Reply.ok("4"));
+  }
+
+  /// A process that is just ending has no input either.
+  @Test
+  void childWithoutInputBelongsToTheReplyWhileItsParentWaits() {
+    ExecMachine machine =
+        lines("cat | while read -r l; do echo 1; (exec sleep 0.3 <&-); echo 2; done");
+
+    assertThat(machine.apply(1, bytes("a")).text()).contains("wrote 2 lines");
   }
 }
