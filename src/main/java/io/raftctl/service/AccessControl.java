@@ -112,10 +112,14 @@ public final class AccessControl {
   /// @throws RequestException if the port needs credentials, and the client has no certificate
   public void requireCertificate(Credentials client) {
     if (port.needsCredentials && client.certificate() == null) {
+      String password =
+          port.takesPasswords && identities.users().isEnabled()
+              ? "--user and --password-file, "
+              : "";
       throw new RequestException(
           ErrorCode.DENIED,
           "this cluster answers only clients with a certificate or a token",
-          "give --tls-cert and --tls-key, or --token-file");
+          "give " + password + "--secret-file, --token-file, or --tls-cert and --tls-key");
     }
   }
 

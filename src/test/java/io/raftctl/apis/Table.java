@@ -63,7 +63,7 @@ final class Table {
       if (line.startsWith("== ")) {
         topic = new Topic(line.substring(3), new ArrayList<>());
       } else if (name.matches()) {
-        names.put(name.group(1), name.group(2));
+        names.put(name.group(2), name.group(1));
       } else if (STEP.matcher(line).matches()) {
         topic.stepLines().add(line);
       } else if (!line.isEmpty() && !line.startsWith("#")) {
@@ -101,7 +101,7 @@ final class Table {
   String abbreviated(String answer) {
     String text = answer;
     for (Map.Entry<String, String> name : names.entrySet()) {
-      text = text.replace(name.getValue(), name.getKey());
+      text = text.replace(name.getKey(), name.getValue());
     }
     return text;
   }

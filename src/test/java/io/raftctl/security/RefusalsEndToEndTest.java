@@ -138,7 +138,7 @@ class RefusalsEndToEndTest {
                 "refuses the certificate of client ann, which is from 'CN=raftctl authority of 20"),
             new Refused(
                 machines.raftctl(AUTHORITY, "", "get", "k"),
-                "only clients with a certificate or a token; give --tls-cert and --tls-key"),
+                "only clients with a certificate or a token; give --secret-file, --token-file, or"),
             new Refused(
                 machines.raftctl("", "", "get", "k"),
                 "this node speaks TLS only; give --secret-file or --tls-ca"),

@@ -118,6 +118,18 @@ class UserAccessTest {
   }
 
   @Test
+  void clientWithoutCredentialsIsToldOfPasswordsOnlyWhereTheyWork() {
+    assertThatThrownBy(() -> port(true, true).check(with(null), ClientRole.READ))
+        .isInstanceOfSatisfying(
+            RequestException.class,
+            it -> assertThat(it.problem().hint()).contains("--password-file", "--secret-file"));
+    assertThatThrownBy(() -> port(true, false).check(with(null), ClientRole.READ))
+        .isInstanceOfSatisfying(
+            RequestException.class,
+            it -> assertThat(it.problem().hint()).doesNotContain("--password-file"));
+  }
+
+  @Test
   void passwordReplacesACertificateOnlyWhereThePortAllowsIt() {
     assertThat(port(true, true).check(with(token("ann")), ClientRole.READ).holder())
         .isEqualTo("user ann");

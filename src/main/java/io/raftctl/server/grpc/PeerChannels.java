@@ -33,13 +33,14 @@ import org.jspecify.annotations.Nullable;
 /// its node as down for minutes.
 ///
 /// A connection for which this node has shown an earlier certificate is replaced, because the other
-/// node closes it once it no longer trusts the authority of that certificate. Requests use the old
-/// connection until the other node has accepted the new one. If the certificates have expired, no
-/// new connection can be opened, and the old one is the only one that works.
+/// node closes it once it no longer trusts the authority of that certificate. That includes idle
+/// connections, since a request may start just as one is closed. Requests use the old connection
+/// until the other node has accepted the new one. If the certificates have expired, no new
+/// connection can be opened, and the old one is the only one that works.
 ///
 /// Any thread may call.
 public final class PeerChannels implements AutoCloseable {
-  /// The pause after a failed attempt to replace a connection.
+  /// The pause between attempts to replace a connection.
   private static final Duration RENEWAL_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
@@ -47,6 +48,7 @@ public final class PeerChannels implements AutoCloseable {
   private final IoThread io;
   private final @Nullable TlsIdentity identity;
   private final ConcurrentMap<Address, Kept> kept = new ConcurrentHashMap<>();
+  private volatile boolean isClosed;
 
   private final class Kept {
     private final InetSocketAddress resolved;
@@ -104,6 +106,16 @@ public final class PeerChannels implements AutoCloseable {
   public PeerChannels(IoThread io, @Nullable TlsIdentity identity) {
     this.identity = identity;
     this.io = io;
+    if (identity != null) {
+      renewAll();
+    }
+  }
+
+  private void renewAll() {
+    if (!isClosed) {
+      kept.keySet().forEach(this::current);
+      io.schedule(RENEWAL_PAUSE, this::renewAll);
+    }
   }
 
   /// No node answered.
@@ -385,6 +397,7 @@ public final class PeerChannels implements AutoCloseable {
 
   @Override
   public void close() {
+    isClosed = true;
     kept.values().forEach(it -> it.channel.shutdownNow());
     kept.clear();
   }

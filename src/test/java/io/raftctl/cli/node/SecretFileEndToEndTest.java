@@ -8,12 +8,20 @@ import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real nodes and commands that have only the secret file.
@@ -93,6 +101,46 @@ class SecretFileEndToEndTest {
 
     run("member add 3=" + addresses.get(2));
     Await.until("it is accepted again", () -> shell.run(get).out().equals("first\n"));
+  }
+
+  /// The steps of the manual. `explain` leaves idle connections between the nodes.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void fileIsReplacedWithoutClosingAConnectionBetweenNodes() throws Exception {
+    shell.run("cert", "secret", "--dir=new").assertExit(0);
+    String oldFile = Files.readString(folder.resolve("certs/cluster.secret"));
+    String newFile = Files.readString(folder.resolve("new/cluster.secret"));
+    String oldCa = shell.run("cert", "ca").out();
+    String newCa = shell.run("cert", "ca", "--dir=new").out();
+
+    for (String content : List.of(oldFile + newCa, newFile + oldCa, newFile)) {
+      for (String address : addresses) {
+        run("explain -e " + address);
+      }
+      Set<String> before = connectionsToNodes();
+      assertThat(before).isNotEmpty();
+      Path next = Files.writeString(folder.resolve("next.secret"), content);
+      Files.move(next, folder.resolve("certs/cluster.secret"), StandardCopyOption.ATOMIC_MOVE);
+      Await.until(
+          "all connections are new", () -> Collections.disjoint(before, connectionsToNodes()));
+    }
+
+    assertThat(run("get who")).isEqualTo("first\n");
+    assertThat(shell.log("1") + shell.log("2") + shell.log("3"))
+        .doesNotContain("closed a connection");
+  }
+
+  /// The local ends of the established connections to the nodes.
+  private Set<String> connectionsToNodes() throws IOException {
+    List<String> ports =
+        addresses.stream().map(it -> "%04X".formatted(Integer.valueOf(it.split(":")[1]))).toList();
+    return Stream.concat(
+            Files.readAllLines(Path.of("/proc/net/tcp")).stream(),
+            Files.readAllLines(Path.of("/proc/net/tcp6")).stream())
+        .map(line -> line.strip().split(" +"))
+        .filter(fields -> fields[3].equals("01") && ports.contains(fields[2].split(":")[1]))
+        .map(fields -> fields[1])
+        .collect(Collectors.toSet());
   }
 
   @Test

@@ -210,6 +210,23 @@ class PeerChannelsTest {
     }
   }
 
+  @Test
+  void idleConnectionIsReplacedToo() throws Exception {
+    Files.writeString(folder.resolve("trusted.crt"), certificate("first") + certificate("second"));
+    Server server = start(identity("first/1", "trusted.crt"));
+
+    try (IoThread io = new IoThread("test");
+        PeerChannels channels = new PeerChannels(io, identity("own", "first/ca.crt"))) {
+      assertAnswers(channels, server);
+      certify("second");
+
+      Await.until("the old connection is closed", () -> closed.get() == 1);
+      assertThat(opened).hasValue(2);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
   /// gRPC encodes the headers after it has chosen the connection, and before it uses it.
   @Test
   void requestSurvivesAReplacementOfItsConnectionWhileItStarts() throws Exception {
