@@ -65,6 +65,7 @@ public class Node {
       Supplier<Duration> blockedFor) {}
 
   private final PendingRequests pending = new PendingRequests();
+  private final LocalReaders localReaders = new LocalReaders();
   private final NodeCounters counters;
   private final Duties duties;
   private final CatchUp catchUp =
@@ -93,6 +94,10 @@ public class Node {
 
   public PendingRequests pending() {
     return pending;
+  }
+
+  public LocalReaders localReaders() {
+    return localReaders;
   }
 
   /// Passes requests on to the loop from now on.
@@ -183,6 +188,10 @@ public class Node {
     }
     if (request instanceof NodeRequest.Read || request instanceof NodeRequest.StateOf) {
       counters.reads().increment();
+    }
+    if (request instanceof NodeRequest.Read(_, Consistency wanted, _)
+        && wanted == Consistency.STALE) {
+      localReaders.noteRead();
     }
     long ticks = Math.max(1, timeout.toNanos() / started.tick.toNanos());
     Input.Request input = pending.open(request, ticks, cancellation, counted);

@@ -44,6 +44,9 @@ public sealed interface Input {
   /// does not bootstrap a cluster meanwhile.
   record FoundingBlocked(boolean isBlocked) implements Input {}
 
+  /// Whether clients watch this node or read its own state. They notice a late commit index.
+  record LocalReaders(boolean exist) implements Input {}
+
   /// The connection to a peer has failed.
   record Unreachable(NodeId peer) implements Input {}
 

@@ -266,6 +266,7 @@ final class Membership {
     return switch (promise) {
       case Message.VoteReply _, Message.PreVoteReply _, Message.HeartbeatReply _ -> null;
       case Message.AppendAccepted accepted -> accepted.withoutPromise();
+      case Message.RequestReadIndex question -> question.withoutPromise();
     };
   }
 

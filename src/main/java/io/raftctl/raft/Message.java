@@ -136,6 +136,7 @@ public sealed interface Message {
   ///   exceeds `matchIndex` only if an entry is damaged or the snapshot before the log is lost
   /// @param counts false if nothing may rely on the follower: it has forgotten its promises
   ///   ([io.raftctl.raft.ReportedTerms]), or its incarnation is not recorded
+  /// @param wantsCommits whether the follower asks for commit notices ([Heartbeat#NOTICE])
   record AppendAccepted(
       NodeId from,
       NodeId to,
@@ -143,7 +144,8 @@ public sealed interface Message {
       long matchIndex,
       long vouchedIndex,
       long heldIndex,
-      boolean counts)
+      boolean counts,
+      boolean wantsCommits)
       implements Promise {
     /// @throws IllegalArgumentException unless `matchIndex <= vouchedIndex <= heldIndex`
     public AppendAccepted {
@@ -152,15 +154,16 @@ public sealed interface Message {
       }
     }
 
-    /// The acceptance of a follower that has the snapshot before its log.
+    /// The acceptance of a follower that has the snapshot before its log, and no local readers.
     public AppendAccepted(
         NodeId from, NodeId to, long term, long matchIndex, long heldIndex, boolean counts) {
-      this(from, to, term, matchIndex, matchIndex, heldIndex, counts);
+      this(from, to, term, matchIndex, matchIndex, heldIndex, counts, false);
     }
 
     /// The same acceptance, but nothing may rely on it.
     AppendAccepted withoutPromise() {
-      return new AppendAccepted(from, to, term, matchIndex, vouchedIndex, heldIndex, false);
+      return new AppendAccepted(
+          from, to, term, matchIndex, vouchedIndex, heldIndex, false, wantsCommits);
     }
   }
 
@@ -204,6 +207,10 @@ public sealed interface Message {
       long commitTerm,
       long incarnation)
       implements FromLeader, Urgent {
+    /// The round of a commit notice: a heartbeat that only brings the commit index, and gets no
+    /// answer.
+    public static final long NOTICE = 0;
+
     /// A heartbeat for a receiver without a record.
     public Heartbeat(NodeId from, NodeId to, long term, long round, long commitIndex) {
       this(from, to, term, round, commitIndex, 0, NodeIncarnation.UNKNOWN);
@@ -223,7 +230,14 @@ public sealed interface Message {
   /// (thesis §6.4).
   ///
   /// @param number counts up at the sender, from a random start; the answer repeats it
-  record RequestReadIndex(NodeId from, NodeId to, long term, long number) implements WithTerm {}
+  /// @param counts whether the question also confirms the leader, as the answer to a heartbeat does
+  record RequestReadIndex(NodeId from, NodeId to, long term, long number, boolean counts)
+      implements Promise {
+    /// The same question, but nothing may rely on it.
+    RequestReadIndex withoutPromise() {
+      return new RequestReadIndex(from, to, term, number, false);
+    }
+  }
 
   /// The answer to [RequestReadIndex], after a quorum has confirmed the leader: reads that came
   /// before the request was sent may be answered from a state that has applied `index`.

@@ -92,6 +92,7 @@ public final class Raft {
         case Input.Tick _ -> tick();
         case Input.Received received -> receive(received);
         case Input.Unreachable unreachable -> election.onUnreachable(unreachable.peer());
+        case Input.LocalReaders readers -> replication.onLocalReaders(readers.exist());
         case Input.Propose proposal -> replication.propose(proposal);
         case Input.Read read -> reads.request(read);
         case Input.Transfer request -> transfers.request(request);
@@ -116,9 +117,13 @@ public final class Raft {
         membership.proceed(leader);
         replication.replicate(leader);
         reads.startRound(leader);
+        reads.sendCommitNotices(leader);
         transfers.requestCampaignIfReady(leader);
       }
-      case Role.Follower follower -> reads.ask(follower);
+      case Role.Follower follower -> {
+        reads.commitReadIndex(follower);
+        reads.ask(follower);
+      }
       case Role.PreCandidate _, Role.Candidate _ -> {}
     }
     return endTurn();

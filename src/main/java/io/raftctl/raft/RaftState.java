@@ -100,6 +100,9 @@ final class RaftState {
   /// See [Input.ApplierBusy].
   boolean isApplierBusy;
 
+  /// Whether this node asks its leader for commit notices.
+  boolean wantsCommits;
+
   /// Whether the snapshot was lost before the start, and no peer has sent its members since.
   boolean hasLostMembers;
 
@@ -324,7 +327,8 @@ final class RaftState {
     long whole = Math.min(index, log.intactUpTo());
     long vouched = Math.min(index, log.intactEntriesTo());
     out.sendAfterSync(
-        new Message.AppendAccepted(id(), leader, term, whole, vouched, index, remembers()));
+        new Message.AppendAccepted(
+            id(), leader, term, whole, vouched, index, remembers(), wantsCommits));
   }
 
   /// The answer to a leader's heartbeat of `round`.

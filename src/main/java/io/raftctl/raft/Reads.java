@@ -20,6 +20,9 @@ import java.util.Objects;
 /// reads have arrived, so the answer to any copy is valid. Reads that arrive later belong to the
 /// next question.
 ///
+/// A question also shows that its sender was still in this term after its reads had arrived. So if
+/// that follower and the leader are a quorum, as among three voters, the leader needs no round.
+///
 /// With a lease (thesis §6.4.1) the leader skips the round. A node that has answered a heartbeat
 /// supports no other candidate for an election timeout. So for a little less than that, counted
 /// from the **beginning** of a round that a quorum has answered, no other node leads. That relies
@@ -125,8 +128,24 @@ final class Reads {
       // logs share.
       long commit = Math.min(state.commitIndex, peer.getValue().matchIndex());
       state.out.sendNow(heartbeatTo(peer.getKey(), leader.round, commit));
+      peer.getValue().sentCommit(commit);
     }
     answer(leader); // A cluster of one node needs no answers.
+  }
+
+  /// Sends the commit index to the peers that ask for it, once all entries are committed. A busy
+  /// leader sends no notices, because its next entries carry the index. Called once a turn.
+  void sendCommitNotices(Role.Leader leader) {
+    long commit = state.commitIndex;
+    if (commit < state.log.lastIndex()) {
+      return;
+    }
+    for (Map.Entry<NodeId, Progress> peer : leader.peers.entrySet()) {
+      if (peer.getValue().awaitsCommit(commit)) {
+        state.out.sendNow(heartbeatTo(peer.getKey(), Message.Heartbeat.NOTICE, commit));
+        peer.getValue().sentCommit(commit);
+      }
+    }
   }
 
   private Message.Heartbeat heartbeatTo(NodeId peer, long round, long commit) {
@@ -145,7 +164,7 @@ final class Reads {
     if (heartbeat.commitTerm() > 0 || heartbeat.incarnation() == NodeIncarnation.UNKNOWN) {
       state.commitTo(Math.min(heartbeat.commitIndex(), state.log.lastIndex()));
     }
-    if (state.remembers()) {
+    if (state.remembers() && heartbeat.round() != Message.Heartbeat.NOTICE) {
       state.out.sendNow(state.heartbeatReply(heartbeat.from(), heartbeat.round()));
     }
   }
@@ -193,8 +212,9 @@ final class Reads {
   private void sendQuestion(Role.Follower follower) {
     NodeId leader = Objects.requireNonNull(follower.leader, "reads wait where no leader is known");
     follower.askedTicksLeft = state.config.heartbeatTicks();
+    boolean counts = state.remembers() && state.config.features().hasShortcuts();
     state.out.sendNow(
-        new Message.RequestReadIndex(state.id(), leader, state.term, follower.askedNumber));
+        new Message.RequestReadIndex(state.id(), leader, state.term, follower.askedNumber, counts));
   }
 
   /// Called once a tick on a follower. Repeats an open question, because the question or its answer
@@ -208,14 +228,28 @@ final class Reads {
   /// Handles a follower's question. A copy of its open question changes nothing. A new question
   /// replaces the old one, because the follower no longer needs that answer.
   void onRequestReadIndex(Message.RequestReadIndex request) {
-    if (state.role instanceof Role.Leader leader) {
-      Long open = leader.questions.put(request.from(), request.number());
-      if (open == null || open != request.number()) {
-        leader.waitingReads.removeIf(
-            reader -> reader instanceof Role.Reader.Peer peer && peer.id().equals(request.from()));
-        leader.waitingReads.add(new Role.Reader.Peer(request.from(), request.number()));
-      }
+    if (!(state.role instanceof Role.Leader leader)) {
+      return;
     }
+    if (knowsCommitted(leader) && confirmsLeader(request)) {
+      state.out.sendNow(
+          new Message.ReadIndexReply(
+              state.id(), request.from(), state.term, request.number(), state.commitIndex));
+      return;
+    }
+    Long open = leader.questions.put(request.from(), request.number());
+    if (open == null || open != request.number()) {
+      leader.waitingReads.removeIf(
+          reader -> reader instanceof Role.Reader.Peer peer && peer.id().equals(request.from()));
+      leader.waitingReads.add(new Role.Reader.Peer(request.from(), request.number()));
+    }
+  }
+
+  private boolean confirmsLeader(Message.RequestReadIndex request) {
+    return request.counts()
+        && state
+            .members()
+            .hasQuorum(node -> node.equals(state.id()) || node.equals(request.from()));
   }
 
   void onReadIndexReply(Message.ReadIndexReply reply) {
@@ -224,6 +258,18 @@ final class Reads {
         && reply.number() == follower.askedNumber) {
       follower.askedReads.forEach(ticket -> state.out.readable(ticket, reply.index()));
       follower.askedReads.clear();
+      follower.readIndex = Math.max(follower.readIndex, reply.index());
+    }
+  }
+
+  /// Commits the last read index as soon as this log has that entry, so that its reads need not
+  /// wait for a heartbeat. Only the leader writes entries of this term, so the logs agree up to
+  /// there (§5.3). Called once a turn.
+  void commitReadIndex(Role.Follower follower) {
+    if (state.config.features().hasShortcuts()
+        && follower.readIndex > state.commitIndex
+        && state.log.contains(new EntryId(state.term, follower.readIndex))) {
+      state.commitTo(follower.readIndex);
     }
   }
 }

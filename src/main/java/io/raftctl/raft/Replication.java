@@ -109,6 +109,7 @@ final class Replication {
         new Message.AppendEntries(
             state.id(), peer, state.term, previous, entries, state.commitIndex));
     progress.sent(entries.getLast().index(), Entry.size(entries));
+    progress.sentCommit(Math.min(state.commitIndex, entries.getLast().index()));
   }
 
   /// Accepts the leader's entries if they continue this log; otherwise says where the logs may
@@ -171,10 +172,22 @@ final class Replication {
     return entries.subList(0, count);
   }
 
+  /// Asks for commit notices while clients would notice a late commit index. A follower with
+  /// uncommitted entries repeats its acceptance, because its first reader may wait for them.
+  void onLocalReaders(boolean exist) {
+    state.wantsCommits = exist && state.config.features().hasShortcuts();
+    if (state.wantsCommits
+        && state.role instanceof Role.Follower follower
+        && follower.heldIndex > state.commitIndex) {
+      state.accept(follower, follower.heldIndex);
+    }
+  }
+
   void onAppendAccepted(Message.AppendAccepted reply) {
     if (state.role instanceof Role.Leader leader && reply.heldIndex() <= state.log.lastIndex()) {
       Progress progress = leader.peers.get(reply.from());
       if (progress != null) {
+        progress.setWantsCommits(reply.wantsCommits());
         if (reply.counts()) {
           progress.accepted(reply.matchIndex(), reply.heldIndex());
           progress.vouched(reply.vouchedIndex());

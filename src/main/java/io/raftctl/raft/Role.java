@@ -47,6 +47,9 @@ sealed interface Role {
     /// After so many ticks without an answer the question is repeated.
     int askedTicksLeft;
 
+    /// The highest read index that the leader has sent. That entry is committed, and of this term.
+    long readIndex;
+
     Follower(@Nullable NodeId leader, int ticksLeft) {
       this.leader = leader;
       this.ticksLeft = ticksLeft;

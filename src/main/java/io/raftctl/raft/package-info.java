@@ -51,6 +51,9 @@
 /// - **Timeouts grow with the measured round trips, and never shrink below the configured time.**
 ///   Distant nodes keep their leader with the default settings. Leases use the configured time
 ///   only.
+/// - **An idle leader sends its commit index at once, but only to followers with watches or stale
+///   reads.** Their clients see a write one trip after its commit. Cost: a message for each single
+///   write. Other followers learn the index from the next entries or heartbeat.
 /// - **Time is counted in ticks, and ticks that a process missed are dropped.** A node does not
 ///   campaign only because its own process was paused.
 /// - **A leader transfers the leadership when it stops, when its disk hangs, and when its disk is

@@ -109,7 +109,7 @@ final class RaftLostSnapshotTest {
       node.receive(append(2, 1, 1, at(4, 1), "1:d", 5));
       assertThat(node.log()).isEqualTo("1:c 1:d");
       assertThat(node.takeSent())
-          .contains(new Message.AppendAccepted(id(1), id(2), 1, 2, 5, 5, true));
+          .contains(new Message.AppendAccepted(id(1), id(2), 1, 2, 5, 5, true, false));
       assertThat(node.raft().commitIndex()).isEqualTo(5);
       assertThat(node.applied).isEmpty();
     }
@@ -337,7 +337,7 @@ final class RaftLostSnapshotTest {
       cluster.deliverAll();
       assertThat(cluster.raft(1).commitIndex()).isEqualTo(8);
       long term = cluster.raft(1).term();
-      cluster.node(1).receive(new Message.AppendAccepted(id(3), id(1), term, 4, 9, 9, true));
+      cluster.node(1).receive(new Message.AppendAccepted(id(3), id(1), term, 4, 9, 9, true, false));
       assertThat(cluster.raft(1).commitIndex()).isEqualTo(9);
     }
 

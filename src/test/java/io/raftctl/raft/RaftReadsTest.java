@@ -152,7 +152,7 @@ class RaftReadsTest {
     assertThat(one.node(1).readable).containsEntry(read, 1L);
   }
 
-  /// A follower asks the leader and answers from its own state.
+  /// A follower asks the leader and answers from its own state. See also [RaftShortcutsTest].
   @Nested
   class ByAFollower {
     @BeforeEach

@@ -98,6 +98,12 @@ public final class Progress {
 
   private boolean takesDeletions;
 
+  /// Whether the peer has asked for commit notices in its last acceptance.
+  private boolean wantsCommits;
+
+  /// The highest commit index that was sent to the peer in a way that lets it commit.
+  private long sentCommit;
+
   /// @param heartbeatTicks a probe is first repeated so many ticks after its answer is due
   /// @param timeoutTicks the number of ticks after which a stream has stalled or the peer is silent
   public Progress(long nextIndex, int heartbeatTicks, int timeoutTicks) {
@@ -219,6 +225,19 @@ public final class Progress {
     if (!probing) {
       nextIndex = lastIndex + 1;
     }
+  }
+
+  public void sentCommit(long index) {
+    sentCommit = Math.max(sentCommit, index);
+  }
+
+  public void setWantsCommits(boolean wants) {
+    wantsCommits = wants;
+  }
+
+  /// Whether the peer has all entries up to this commit index, and waits to learn it.
+  public boolean awaitsCommit(long index) {
+    return wantsCommits && sentCommit < index && matchIndex >= index;
   }
 
   /// Notes an acceptance: the peer's log agrees up to `held`, is whole up to `match`, and is

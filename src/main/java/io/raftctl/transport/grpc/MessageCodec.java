@@ -102,7 +102,8 @@ final class MessageCodec {
                   .setMatchIndex(m.matchIndex())
                   .setVouchedIndex(m.vouchedIndex())
                   .setHeldIndex(m.heldIndex())
-                  .setUncounted(!m.counts()));
+                  .setUncounted(!m.counts())
+                  .setWantsCommits(m.wantsCommits()));
       case Message.AppendRejected m ->
           wire.setAppendRejected(
               AppendRejected.newBuilder()
@@ -132,7 +133,8 @@ final class MessageCodec {
               PreVoteReply.newBuilder().setAskedTerm(m.askedTerm()).setGranted(m.granted()));
       case Message.TimeoutNow _ -> wire.setTimeoutNow(TimeoutNow.getDefaultInstance());
       case Message.RequestReadIndex m ->
-          wire.setRequestReadIndex(RequestReadIndex.newBuilder().setNumber(m.number()));
+          wire.setRequestReadIndex(
+              RequestReadIndex.newBuilder().setNumber(m.number()).setCounted(m.counts()));
       case Message.ReadIndexReply m ->
           wire.setReadIndexReply(
               ReadIndexReply.newBuilder().setNumber(m.number()).setIndex(m.index()));
@@ -287,7 +289,11 @@ final class MessageCodec {
       case TIMEOUT_NOW -> new Message.TimeoutNow(from, to, term);
       case REQUEST_READ_INDEX ->
           new Message.RequestReadIndex(
-              from, to, term, number(wire.getRequestReadIndex().getNumber(), "number"));
+              from,
+              to,
+              term,
+              number(wire.getRequestReadIndex().getNumber(), "number"),
+              wire.getRequestReadIndex().getCounted());
       case READ_INDEX_REPLY -> {
         ReadIndexReply reply = wire.getReadIndexReply();
         yield new Message.ReadIndexReply(
@@ -355,7 +361,14 @@ final class MessageCodec {
     long vouchedIndex = Math.max(matchIndex, number(wire.getVouchedIndex(), "vouched index"));
     long heldIndex = Math.max(vouchedIndex, number(wire.getHeldIndex(), "held index"));
     return new Message.AppendAccepted(
-        from, to, term, matchIndex, vouchedIndex, heldIndex, !wire.getUncounted());
+        from,
+        to,
+        term,
+        matchIndex,
+        vouchedIndex,
+        heldIndex,
+        !wire.getUncounted(),
+        wire.getWantsCommits());
   }
 
   private static Message entriesReply(EntriesReply wire, NodeId from, NodeId to) {

@@ -23,9 +23,7 @@ class LiveChoiceTest {
       for (long i = 0; i < answersPerSecond; i++) {
         long index = second * answersPerSecond + i;
         choice.takesMessage(
-            second * SECOND,
-            new Message.AppendAccepted(TWO, ONE, 1, index, index, index, true),
-            TWO);
+            second * SECOND, new Message.AppendAccepted(TWO, ONE, 1, index, index, true), TWO);
       }
       for (long i = 0; i < 13; i++) {
         Message heartbeat = new Message.Heartbeat(ONE, TWO, 1, 13 * second + i, 0);

@@ -125,6 +125,9 @@ class StoreUpkeepTest implements NodeStore {
   }
 
   @Override
+  public void setWatched(boolean isWatched) {}
+
+  @Override
   public NodeStatus status() {
     NodeStatus none = NodeStatus.starting(new NodeId("1"));
     Configuration members = Configuration.EMPTY;

@@ -24,6 +24,9 @@ public interface NodeStore {
   /// once.
   void onChange(Runnable listener);
 
+  /// Tells the node whether it has watches, which need the leader's commit index without delay.
+  void setWatched(boolean isWatched);
+
   NodeStatus status();
 
   /// Proposes a write.

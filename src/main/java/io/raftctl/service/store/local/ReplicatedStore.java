@@ -48,6 +48,11 @@ public final class ReplicatedStore implements NodeStore {
   }
 
   @Override
+  public void setWatched(boolean isWatched) {
+    node.localReaders().setWatched(isWatched);
+  }
+
+  @Override
   public NodeStatus status() {
     return node.status();
   }

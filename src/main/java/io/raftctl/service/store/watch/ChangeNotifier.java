@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// The thread that applies the log only requests a run of [#reportAll], whatever the number of
 /// watches is. Any other thread may call the methods.
 public final class ChangeNotifier {
-  /// Changes that follow each other within this time are reported together. So a busy store does
-  /// not wake a thread for each of them.
+  /// The pause of a busy store, whose next changes are then reported together. So it does not wake
+  /// a thread for each of them.
   private static final Duration PAUSE = Duration.ofMillis(1);
 
   /// The pause after [#UNWATCHED_EVENTS] events in a row that no watch wanted. With the shorter
@@ -30,6 +30,9 @@ public final class ChangeNotifier {
   private static final Duration LONG_PAUSE = Duration.ofMillis(20);
 
   private static final int UNWATCHED_EVENTS = 1000;
+
+  /// A store counts as busy if a run finds more new revisions than this.
+  private static final int QUIET_REVISIONS_MAX = 2;
 
   private final NodeStore store;
   private final CompactedHistories histories;
@@ -48,6 +51,9 @@ public final class ChangeNotifier {
 
   /// The number of events since the last one that a watch wanted.
   private long unwatched;
+
+  /// Whether the last run has found many new revisions.
+  private boolean isBusy;
 
   /// The callbacks of watches whose clients want progress reports.
   private final Set<Runnable> progressListeners = new LinkedHashSet<>();
@@ -89,6 +95,7 @@ public final class ChangeNotifier {
   public synchronized void add(KeyRange keys, Listener listener) {
     if (watched.isEmpty()) {
       isWatched = true;
+      store.setWatched(true);
       reported = store.keysOrNone().revision();
       progressed = reported;
     }
@@ -101,7 +108,10 @@ public final class ChangeNotifier {
 
   public synchronized void remove(KeyRange keys, Listener listener) {
     watched.remove(keys, listener);
-    isWatched = !watched.isEmpty();
+    if (isWatched && watched.isEmpty()) {
+      isWatched = false;
+      store.setWatched(false);
+    }
   }
 
   /// Calls the listener whenever clients of quiet watches need a progress report. A client
@@ -144,6 +154,7 @@ public final class ChangeNotifier {
     if (newest > 0 && wasEmpty.getAndSet(false)) {
       watched.forEach(Listener::stateLoaded);
     }
+    isBusy = newest - reported > QUIET_REVISIONS_MAX;
     while (reported < newest) {
       long next = reported + 1;
       KeySpace keys = keysFor(next);
@@ -188,6 +199,9 @@ public final class ChangeNotifier {
   }
 
   private synchronized Duration pause() {
-    return unwatched < UNWATCHED_EVENTS ? PAUSE : LONG_PAUSE;
+    if (unwatched >= UNWATCHED_EVENTS) {
+      return LONG_PAUSE;
+    }
+    return isBusy ? PAUSE : Duration.ZERO;
   }
 }

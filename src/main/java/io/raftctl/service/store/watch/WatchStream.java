@@ -72,7 +72,14 @@ final class WatchStream implements RequestStream<WatchRequest> {
 
   /// @param newest the newest revision of the cluster at the arrival of the request; null if the
   ///   request does not need it
-  private record Arrival(WatchRequest request, @Nullable CompletableFuture<Long> newest) {}
+  /// @param memory that of a new watch; null for other requests, and if none was free
+  private record Arrival(
+      WatchRequest request, @Nullable CompletableFuture<Long> newest, @Nullable Hold memory) {
+    /// The memory that the request takes beyond the budget while it waits.
+    long bytes() {
+      return memory == null ? REQUEST_BYTES + keyBytes(request) : 0;
+    }
+  }
 
   /// The requests without a reply, in their order.
   private final Queue<Arrival> requests = new ConcurrentLinkedQueue<>();
@@ -146,11 +153,15 @@ final class WatchStream implements RequestStream<WatchRequest> {
         request instanceof WatchRequest.Create wanted
             && (isOnlyNew(wanted) || store.staleKeys() == null);
     CompletableFuture<Long> newest = needsLeader ? starts.revision() : null;
-    requests.add(new Arrival(request, newest));
+    // With its memory, a watch does not hold up later ones, so all share a question to the leader.
+    Hold memory = request instanceof WatchRequest.Create wanted ? takeMemory(wanted) : null;
+    Arrival arrival = new Arrival(request, newest, memory);
+    boolean takesNext = waitingBytes.addAndGet(arrival.bytes()) <= WAITING_BYTES_MAX;
+    requests.add(arrival);
     if (newest != null) {
       var _ = newest.whenComplete((_, _) -> turns.request());
     }
-    if (waitingBytes.addAndGet(size(request)) <= WAITING_BYTES_MAX) {
+    if (takesNext) {
       client.requestNext();
     }
     turns.request();
@@ -162,10 +173,14 @@ final class WatchStream implements RequestStream<WatchRequest> {
     return start == 0 || (start == -1 && store.keysOrNone().compactedRevision() == -1);
   }
 
-  private static long size(WatchRequest request) {
+  private static long keyBytes(WatchRequest request) {
     return request instanceof WatchRequest.Create(_, KeyRange keys, _, _)
-        ? REQUEST_BYTES + keys.start().length() + keys.end().length()
-        : REQUEST_BYTES;
+        ? (long) keys.start().length() + keys.end().length()
+        : 0;
+  }
+
+  private @Nullable Hold takeMemory(WatchRequest.Create wanted) {
+    return caller.memory().account().tryTake(Share.WATCHES, WATCH_BYTES + keyBytes(wanted));
   }
 
   @Override
@@ -211,13 +226,15 @@ final class WatchStream implements RequestStream<WatchRequest> {
 
   private void turn() {
     if (ended) {
+      dropRequests();
       return;
     }
     try {
       while (canAnswerRequest()) {
-        Arrival arrival = requests.remove();
+        Arrival arrival = requests.element();
         answer(arrival);
-        answered(arrival.request);
+        requests.remove();
+        answered(arrival.bytes());
       }
       if (accessChanged.getAndSet(false)) {
         cancelRevoked();
@@ -286,14 +303,26 @@ final class WatchStream implements RequestStream<WatchRequest> {
     watches.values().forEach(watch -> notifier.remove(watch.keys(), watch));
     watches.clear();
     usedIds.values().forEach(Hold::close);
+    dropRequests();
     notifier.remove(onProgress);
     notifier.remove(onReported);
     service.ended(this);
   }
 
+  private void dropRequests() {
+    while (!requests.isEmpty()) {
+      release(requests.remove());
+    }
+  }
+
+  private static void release(Arrival arrival) {
+    if (arrival.memory != null) {
+      arrival.memory.close();
+    }
+  }
+
   /// Asks for the next request if [#onRequest] has not done so because too many were waiting.
-  private void answered(WatchRequest request) {
-    long size = size(request);
+  private void answered(long size) {
     long left = waitingBytes.addAndGet(-size);
     if (left <= WAITING_BYTES_MAX && left + size > WAITING_BYTES_MAX) {
       client.requestNext();
@@ -302,7 +331,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
 
   private void answer(Arrival arrival) {
     switch (arrival.request) {
-      case WatchRequest.Create wanted -> create(wanted, arrival.newest);
+      case WatchRequest.Create wanted -> create(wanted, arrival);
       case WatchRequest.Cancel(long id) ->
           cancel(id, new WatchReply.Cancelled(id, store.keysOrNone().revision()));
       case WatchRequest.Progress _ -> progressRequested = true;
@@ -310,9 +339,9 @@ final class WatchStream implements RequestStream<WatchRequest> {
     }
   }
 
-  private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
+  private void create(WatchRequest.Create wanted, Arrival arrival) {
     // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
-    long now = newest == null ? store.keysOrNone().revision() : newest.join();
+    long now = arrival.newest == null ? store.keysOrNone().revision() : arrival.newest.join();
     Permissions admitted;
     try {
       admitted = access.admit(wanted.keys());
@@ -322,31 +351,31 @@ final class WatchStream implements RequestStream<WatchRequest> {
       }
       caller.log().denied(problem);
       wasLoginRefused = problem.refusal() == EtcdError.INVALID_LOGIN;
-      refuse(problem.problem());
+      refuse(arrival, problem.problem());
       return;
     }
     wasLoginRefused = false;
     if (wanted.keys().isEmpty()) {
-      refuse(EMPTY_RANGE);
+      refuse(arrival, EMPTY_RANGE);
     } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
-      refuse(DUPLICATE_ID);
+      refuse(arrival, DUPLICATE_ID);
     } else {
-      begin(wanted, admitted, now);
+      Hold memory = arrival.memory == null ? takeMemory(wanted) : arrival.memory;
+      if (memory == null) {
+        refuse(arrival, NO_MEMORY);
+      } else {
+        begin(wanted, admitted, now, memory);
+      }
     }
   }
 
-  private void refuse(Problem reason) {
+  private void refuse(Arrival arrival, Problem reason) {
+    release(arrival);
     client.send(new WatchReply.Refused(store.keysOrNone().revision(), reason));
   }
 
   /// @param now the newest revision
-  private void begin(WatchRequest.Create wanted, Permissions admitted, long now) {
-    long bytes = WATCH_BYTES + wanted.keys().start().length() + wanted.keys().end().length();
-    Hold memory = caller.memory().account().tryTake(Share.WATCHES, bytes);
-    if (memory == null) {
-      refuse(NO_MEMORY);
-      return;
-    }
+  private void begin(WatchRequest.Create wanted, Permissions admitted, long now, Hold memory) {
     long from = isOnlyNew(wanted) ? now + 1 : wanted.from();
     KeyWatch watch =
         new KeyWatch(id(wanted.id()), wanted.keys(), wanted.options(), from, now, this::due);

@@ -75,13 +75,22 @@ class KeyWatchTest {
   @Test
   void notifierPausesLongerWhileNoWatchWantsTheEvents() throws StoreException {
     watch(KeyRange.key(Bytes.of("idle")), 2);
-    keys.write(999);
+    keys.writeAtOnce(999);
     assertThat(keys.pause).isEqualTo(Duration.ofMillis(1));
     keys.write(1);
     assertThat(keys.pause).isEqualTo(Duration.ofMillis(20));
 
     watch(keys.now.revision() + 1);
-    keys.write(1);
+    keys.writeAtOnce(3);
+    assertThat(keys.pause).isEqualTo(Duration.ofMillis(1));
+  }
+
+  @Test
+  void notifierOfAQuietStoreDoesNotPause() {
+    watch(2);
+    keys.writeAtOnce(2);
+    assertThat(keys.pause).isZero();
+    keys.writeAtOnce(3);
     assertThat(keys.pause).isEqualTo(Duration.ofMillis(1));
   }
 
@@ -303,6 +312,15 @@ class KeyWatchTest {
       }
     }
 
+    /// Writes as a node does that applies many entries in one turn.
+    void writeAtOnce(int times) {
+      KeySpace next = now;
+      for (int i = 0; i < times; i++) {
+        next = next.put(KEY, KEY);
+      }
+      replace(next);
+    }
+
     void compact() throws StoreException {
       replace(now.apply(new Request.Compact(now.revision())).next());
     }
@@ -344,6 +362,9 @@ class KeyWatchTest {
     public void onChange(Runnable listener) {
       this.listener = listener;
     }
+
+    @Override
+    public void setWatched(boolean isWatched) {}
 
     @Override
     public NodeStatus status() {
