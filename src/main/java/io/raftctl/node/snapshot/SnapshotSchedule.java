@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// A node with few writes has the time for more checkpoints, which shorten its next start: a log as
 /// long as the last checkpoint is enough. While a peer catches up, only the first rule counts, so
 /// that a transfer has time to finish.
+///
+/// A snapshot is also due when most of a large store has been deleted. It is cheap then, and a
+/// start would otherwise load all those keys only to delete them again.
 final class SnapshotSchedule {
   private static final int LOG_BYTES_PER_CHECKPOINT_BYTE = 4;
 
@@ -26,6 +29,9 @@ final class SnapshotSchedule {
   private static final int QUIET_TICKS = 100;
 
   private static final int QUIET_DIVISOR = 64;
+
+  /// A store has shrunk if at most this part of it is left.
+  private static final int SHRUNK_DIVISOR = 4;
 
   /// The free space is measured so often while entries of the size of a value file are applied.
   private static final int MEASUREMENTS_PER_FILE = 16;
@@ -43,6 +49,9 @@ final class SnapshotSchedule {
 
   /// The highest value of `bytes` so far.
   private long bytesMax;
+
+  /// The largest size that the store has had since the last snapshot was taken.
+  private long storeBytesMax;
 
   private long unmeasuredBytes;
 
@@ -67,6 +76,7 @@ final class SnapshotSchedule {
   }
 
   void entriesApplied(long newBytes) {
+    storeBytesMax = Math.max(storeBytesMax, storeBytes());
     bytes += newBytes;
     recentBytes += newBytes;
     unmeasuredBytes += newBytes;
@@ -88,6 +98,16 @@ final class SnapshotSchedule {
 
   void snapshotBegins() {
     bytes = 0;
+    storeBytesMax = 0;
+  }
+
+  private long storeBytes() {
+    return keys == null ? 0 : ((KeySpace) keys.state()).bytes();
+  }
+
+  private boolean hasShrunk() {
+    long now = storeBytes();
+    return storeBytesMax - now >= storage.snapshotBytes() && now <= storeBytesMax / SHRUNK_DIVISOR;
   }
 
   /// The size of the entries that were applied since the last snapshot was taken.
@@ -108,8 +128,7 @@ final class SnapshotSchedule {
   void planSpace() {
     bytesMax = Math.max(bytesMax, bytes);
     if (keys != null) {
-      space.plan(
-          Math.max(bytesMax, storedBytes()), ((KeySpace) keys.state()).bytes(), checkpointBytes());
+      space.plan(Math.max(bytesMax, storedBytes()), storeBytes(), checkpointBytes());
     }
   }
 
@@ -143,6 +162,9 @@ final class SnapshotSchedule {
     if (bytes >= Math.max(values.options().fileBytes() / 2, fileBytes)
         && space.isNearlyFull()
         && (space.isLow() || !isPeerCatchingUp.getAsBoolean())) {
+      return true;
+    }
+    if (hasShrunk() && !isPeerCatchingUp.getAsBoolean()) {
       return true;
     }
     if (bytes < storage.snapshotBytes() || store.snapshots().isEmpty()) {

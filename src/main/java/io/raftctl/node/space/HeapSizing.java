@@ -23,11 +23,8 @@ public final class HeapSizing {
   /// The garbage that may accumulate even if there are few data.
   private static final long GARBAGE_BYTES_MIN = 16 << 20;
 
-  /// The space that even a small heap leaves for the young generation.
-  private static final long YOUNG_BYTES_MIN = 32 << 20;
-
   /// Markings are costly, so a busy node may keep the garbage of five seconds, up to this size.
-  private static final long GARBAGE_BYTES_BUSY = 128 << 20;
+  private static final long GARBAGE_BYTES_BUSY = 96 << 20;
 
   private static final int GARBAGE_INTERVALS = 10;
 
@@ -45,7 +42,10 @@ public final class HeapSizing {
   private final GarbageCollectorMXBean young;
   private final MemoryPoolMXBean old;
   private final int markedPercent;
-  private final long growthBytesMax;
+
+  /// The largest young generation. Even a small heap leaves this space for it.
+  private final long youngBytes;
+
   private long collections;
 
   /// The live data after the last marking.
@@ -80,8 +80,7 @@ public final class HeapSizing {
     // Java 27 has renamed the option.
     String marking = Runtime.version().feature() < 27 ? "InitiatingHeapOccupancyPercent" : "G1IHOP";
     this.markedPercent = Integer.parseInt(options.getVMOption(marking).getValue());
-    long youngBytes = Long.parseLong(options.getVMOption("MaxNewSize").getValue());
-    this.growthBytesMax = GROWTH_GENERATIONS_MAX * youngBytes;
+    this.youngBytes = Long.parseLong(options.getVMOption("MaxNewSize").getValue());
     this.heapAfterMarking = youngBytes;
   }
 
@@ -140,7 +139,8 @@ public final class HeapSizing {
       heapAfterMarking = heap;
       peakBeforeMarking = peak;
     }
-    boolean isTooLarge = heap > heapAfterMarking + Math.max(growthBytesMax, live / 4);
+    boolean isTooLarge =
+        heap > heapAfterMarking + Math.max(GROWTH_GENERATIONS_MAX * youngBytes, live / 4);
     long atMarking = isTooLarge ? used : Math.max(used, heap * markedPercent / 100);
     // If the last marking found almost no garbage, the data grow, and the next one will find none
     // either. A heap for the earlier data would be marked a second time at once.
@@ -163,7 +163,7 @@ public final class HeapSizing {
         Math.max(
             Math.max(liveBytes / 3, GARBAGE_BYTES_MIN), Math.min(promoted, GARBAGE_BYTES_BUSY));
     long oldBytes = liveBytes + garbage;
-    return Math.max(oldBytes * 100 / markedPercent, oldBytes + YOUNG_BYTES_MIN);
+    return Math.max(oldBytes * 100 / markedPercent, oldBytes + youngBytes);
   }
 
   private void keepFree(long percent) {

@@ -5,7 +5,7 @@ import io.raftctl.statemachine.session.SessionMachine;
 import java.util.function.LongSupplier;
 
 /// The heap of a node, and the part of it that the replicated state takes. That part is computed
-/// from the keys and the sessions, so it is the same on all nodes, and garbage never counts.
+/// from the keys and the sessions, so it is about the same on all nodes, and garbage never counts.
 ///
 /// @param usedBytes only the loop's thread calls it
 public record Memory(long heapBytes, LongSupplier usedBytes) {

@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 /// - **Memory is short** at the [HeapMargin]. A leader then refuses all commands except those that
 ///   free some.
 /// - **Memory is full** when nine tenths are in use. All nodes hold the same data, so this happens
-///   to a node that has less memory than its leader. It then acts as if its disk were full: it
-///   accepts no more commands from the leader, and its answers to heartbeats say so.
+///   to a node that has less memory than its leader, or no disk space to seal its history. It then
+///   acts as if its disk were full: it accepts no more commands from the leader, and its answers to
+///   heartbeats say so.
 /// - **The quota of the state** has the same effect as short memory once the state has reached it,
 ///   until a tenth of it is free again.
 public final class MemoryGuard {

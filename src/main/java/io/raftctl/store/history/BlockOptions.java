@@ -3,7 +3,7 @@ package io.raftctl.store.history;
 /// When a node seals blocks, and how it lays them out. No reply depends on these options.
 ///
 /// @param historyMin a history with up to so many chunks is not sealed. A chunk usually has 64
-///   events
+///   events, and a longer one counts as several
 /// @param recent so many chunks stay in the heap, because most readers need only the newest events
 /// @param batch so many chunks are sealed together
 public record BlockOptions(int historyMin, int recent, int batch, Layout layout) {

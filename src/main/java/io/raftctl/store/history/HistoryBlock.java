@@ -26,6 +26,12 @@ public final class HistoryBlock {
   /// A watch reads its events from the index if they are in so many pages at most.
   private static final int NARROW_PAGES_MAX = 16;
 
+  /// The memory of a page of events, with its chunk and its share of the index.
+  private static final int PAGE_HEAP_BYTES = 320;
+
+  /// The memory of a reference to a large value.
+  private static final int LARGE_HEAP_BYTES = 55;
+
   private final EventPages events;
   private final BlockIndex index;
   private final BlockValues values;
@@ -49,6 +55,8 @@ public final class HistoryBlock {
   /// The result of [#largeBytes] while no event is compacted.
   private final long largeBytes;
 
+  private final long residentBytes;
+
   /// @param first the events up to this revision are compacted
   HistoryBlock(
       EventPages events, BlockIndex index, PackedLongs bytes, PackedLongs heapBytes, long first) {
@@ -64,10 +72,13 @@ public final class HistoryBlock {
     changesKeyCount = index.pages().stream().anyMatch(it -> it.creations() + it.deletions() > 0);
     indexPageBytesMax =
         index.pages().stream().mapToInt(it -> it.extent().length()).max().orElseThrow();
-    entryBytes =
-        (int)
-            (index.pages().stream().mapToLong(it -> it.extent().length()).sum()
-                / events.pages().stream().mapToInt(EventPages.Page::events).sum());
+    int count = events.pages().stream().mapToInt(EventPages.Page::events).sum();
+    entryBytes = (int) (index.pages().stream().mapToLong(it -> it.extent().length()).sum() / count);
+    residentBytes =
+        count // The filter has a byte for each event.
+            + (long) PAGE_HEAP_BYTES * events.pages().size()
+            + (long) LARGE_HEAP_BYTES * values.replaced().size()
+            + index.pages().stream().mapToLong(it -> it.firstKey().length()).sum();
     largeBytes = sumLargeBytes(first);
   }
 
@@ -86,8 +97,14 @@ public final class HistoryBlock {
     return bytes.sum((int) (after - start), (int) (last - start));
   }
 
+  /// The same for [EventSize#heapBytes], which the events had before they were sealed.
   public long heapBytes(long after, long last) {
     return heapBytes.sum((int) (after - start), (int) (last - start));
+  }
+
+  /// The computed size of this object in the heap.
+  public long residentBytes() {
+    return residentBytes;
   }
 
   /// The events after a revision, at least up to the end of its chunk. It leaves out those of other

@@ -1,11 +1,14 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
 
 /// An immutable list of events that can usually be extended without a copy.
 ///
@@ -18,6 +21,9 @@ final class EventList extends AbstractList<KeyChange> implements RandomAccess {
   private final KeyChange[] events;
 
   private final int size;
+
+  /// The keys of the events, once [#concerns] has needed them.
+  private volatile @Nullable KeyIndex keys;
 
   private EventList(KeyChange[] events, int size) {
     this.events = events;
@@ -38,6 +44,27 @@ final class EventList extends AbstractList<KeyChange> implements RandomAccess {
       target[size + i] = more.get(i);
     }
     return new EventList(target, longer);
+  }
+
+  /// Whether an event has a key of the range. The first call may sort the keys, so that all other
+  /// watches that pass this list need one search.
+  boolean concerns(KeyRange range) {
+    if (size == 0 || range.contains(events[0].pair().key())) {
+      return size > 0;
+    }
+    KeyIndex sorted = keys;
+    if (sorted == null) {
+      sorted =
+          KeyIndex.of(
+              stream()
+                  .map(event -> event.pair().key())
+                  .sorted()
+                  .distinct()
+                  .map(Bytes::shared)
+                  .toArray(byte[][]::new));
+      keys = sorted;
+    }
+    return sorted.hasKeyIn(range);
   }
 
   @Override

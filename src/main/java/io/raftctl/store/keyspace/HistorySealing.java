@@ -30,8 +30,10 @@ public final class HistorySealing {
   }
 
   static boolean isDue(KeyHistory history, BlockOptions options) {
-    return history.full().size() > options.historyMin()
-        && history.unsealed().size() >= options.recent() + options.batch();
+    int chunks = history.unsealed().size();
+    long length = KeyHistory.lengthInChunks(chunks, history.unsealedEvents());
+    return history.full().size() - chunks + length > options.historyMin()
+        && length >= options.recent() + options.batch();
   }
 
   /// Seals events of a committed state for which that [is due][#isDue].
@@ -70,13 +72,15 @@ public final class HistorySealing {
     TreePMap<Long, Chunk> unsealed = history.unsealed();
     Long tree = history.trees().ceilingKey(unsealed.firstEntry().getValue().end());
     List<Chunk> chosen = new ArrayList<>();
+    long eventsLeft = history.unsealedEvents();
     for (Chunk chunk : unsealed.values()) {
-      if (chosen.size() == unsealed.size() - options.recent()
+      if (KeyHistory.lengthInChunks(unsealed.size() - chosen.size(), eventsLeft) <= options.recent()
           || (tree != null && chunk.end() > tree)
           || (!chosen.isEmpty() && chunk.start() > chosen.getLast().end())) {
         break;
       }
       chosen.add(chunk);
+      eventsLeft -= chunk.events().size();
     }
     return chosen;
   }

@@ -31,17 +31,15 @@ import org.pcollections.TreePMap;
 /// @param sealed the events of the chunks that begin before its end
 /// @param trees all keys at some revisions. Nodes may have different ones
 /// @param recentEvents the number of events since the last old tree
-/// @param bytes the size of all chunks, see [Chunk#bytes]
-/// @param heapBytes the same for [Chunk#heapBytes]
-/// @param isLong whether [#LONG_BYTES_MAX] is the limit of that size, instead of [#SHORT_BYTES_MAX]
+/// @param size the sum of all chunks
+/// @param isLong whether [#LONG_BYTES_MAX] is the limit of [#bytes], instead of [#SHORT_BYTES_MAX]
 record KeyHistory(
     TreePMap<Long, Chunk> full,
     Chunk open,
     SealedHistory sealed,
     TreePMap<Long, KeyTree> trees,
     int recentEvents,
-    long bytes,
-    long heapBytes,
+    Size size,
     boolean isLong) {
   /// A chunk takes no more events once it has this many, or this size. Together with the limits of
   /// the history, these numbers are part of the replicated state machine.
@@ -65,9 +63,8 @@ record KeyHistory(
   /// @param events the events between the two; empty once they are sealed
   /// @param bytes the estimated memory that is used only for the history: that of the events and
   ///   the previous values
-  /// @param heapBytes the computed size of the events and the previous values in the heap. Sealing
-  ///   does not change it, because a node whose disk is nearly full seals nothing, and neither does
-  ///   one of an earlier release
+  /// @param heapBytes the computed size of the events and the previous values in the heap, until
+  ///   they are sealed
   /// @param largeBytes the length of the previous values of `events` that are outside the heap
   record Chunk(
       long start, long end, EventList events, long bytes, long heapBytes, long largeBytes) {
@@ -109,6 +106,51 @@ record KeyHistory(
     }
   }
 
+  /// The sum of some chunks.
+  ///
+  /// @param bytes see [Chunk#bytes]
+  /// @param heapBytes the [Chunk#heapBytes] of those that are not sealed
+  /// @param events the number of their events
+  record Size(long bytes, long heapBytes, long events) {
+    static final Size NONE = new Size(0, 0, 0);
+
+    Size plus(Chunk chunk) {
+      return add(chunk, 1);
+    }
+
+    Size minus(Chunk chunk) {
+      return add(chunk, -1);
+    }
+
+    private Size add(Chunk chunk, int sign) {
+      return new Size(
+          bytes + sign * chunk.bytes(),
+          heapBytes + (chunk.events().isEmpty() ? 0 : sign * chunk.heapBytes()),
+          events + (long) sign * chunk.events().size());
+    }
+  }
+
+  /// The size that counts towards the limit of the history. All nodes have the same number.
+  long bytes() {
+    return size.bytes();
+  }
+
+  /// The computed size in the heap of this node.
+  long heapBytes() {
+    return size.heapBytes() + sealed.heapBytes();
+  }
+
+  /// The length of some chunks, counted in chunks of the usual size. A large transaction makes a
+  /// much longer one.
+  static long lengthInChunks(int chunks, long events) {
+    return Math.max(chunks, events / CHUNK_EVENTS);
+  }
+
+  /// The number of events in [#unsealed].
+  long unsealedEvents() {
+    return size.events() - open.events().size();
+  }
+
   /// A history without events, which begins at this revision.
   static KeyHistory startingAt(long revision) {
     return new KeyHistory(
@@ -117,8 +159,7 @@ record KeyHistory(
         SealedHistory.NONE,
         TreePMap.empty(),
         0,
-        0,
-        0,
+        Size.NONE,
         false);
   }
 
@@ -130,18 +171,15 @@ record KeyHistory(
         sealed,
         trees,
         recentEvents,
-        bytes + next.bytes() - (follows ? 0 : open.bytes()),
-        heapBytes + next.heapBytes() - (follows ? 0 : open.heapBytes()),
+        (follows ? size : size.minus(open)).plus(next),
         isLong);
   }
 
   /// Counts new events, and keeps the tree before them if one is due.
   KeyHistory counting(long last, KeyTree before, int events) {
     return recentEvents + events > TREE_EVENTS
-        ? new KeyHistory(
-            full, open, sealed, trees.plus(last, before), events, bytes, heapBytes, isLong)
-        : new KeyHistory(
-            full, open, sealed, trees, recentEvents + events, bytes, heapBytes, isLong);
+        ? new KeyHistory(full, open, sealed, trees.plus(last, before), events, size, isLong)
+        : new KeyHistory(full, open, sealed, trees, recentEvents + events, size, isLong);
   }
 
   /// The length of the blocks, and of the previous values that are outside the heap.
@@ -159,12 +197,14 @@ record KeyHistory(
   /// The same history, with more of its events sealed.
   KeyHistory withSealed(SealedHistory longer) {
     TreePMap<Long, Chunk> chunks = full;
+    Size less = size;
     for (Chunk chunk : unsealed().headMap(longer.end()).values()) {
-      chunks = chunks.plus(chunk.start(), chunk.withoutEvents());
+      Chunk empty = chunk.withoutEvents();
+      chunks = chunks.plus(chunk.start(), empty);
+      less = less.minus(chunk).plus(empty);
     }
     TreePMap<Long, KeyTree> needed = trees.tailMap(longer.end());
-    return new KeyHistory(
-        chunks, open, longer.since(first()), needed, recentEvents, bytes, heapBytes, isLong);
+    return new KeyHistory(chunks, open, longer.since(first()), needed, recentEvents, less, isLong);
   }
 
   /// Passes on the pairs that are not only in blocks, of all revisions.
@@ -185,9 +225,7 @@ record KeyHistory(
 
   /// The same history, which may become long.
   KeyHistory asLong() {
-    return isLong
-        ? this
-        : new KeyHistory(full, open, sealed, trees, recentEvents, bytes, heapBytes, true);
+    return isLong ? this : new KeyHistory(full, open, sealed, trees, recentEvents, size, true);
   }
 
   /// The same history, followed by a gap up to a later revision with the same keys.
@@ -232,9 +270,10 @@ record KeyHistory(
   /// A revision at which a compaction frees about half of its heap.
   long middle() {
     long dropped = 0;
+    long sealedShare = sealed.heapBytes() / Math.max(1, full.size() - unsealed().size());
     for (Chunk chunk : full.values()) {
-      dropped += chunk.heapBytes();
-      if (dropped > heapBytes / 2) {
+      dropped += chunk.start() < sealed.end() ? sealedShare : chunk.heapBytes();
+      if (dropped > heapBytes() / 2) {
         return afterGaps(chunk.end() + 1);
       }
     }
@@ -260,35 +299,36 @@ record KeyHistory(
   /// @param before all keys before these events, at the revision `last`
   /// @param bytesMax as in [io.raftctl.store.request.Request.Settings#historyBytes]
   KeyHistory with(long last, KeyTree before, List<KeyChange> events, long bytesMax) {
+    return with(last, events).counting(last, before, events.size()).bounded(bytesMax);
+  }
+
+  /// The same without a limit, and without an old tree.
+  KeyHistory with(long last, List<KeyChange> events) {
     boolean begins = open.isFull();
-    Chunk longer = (begins ? Chunk.startingAt(last) : open).with(events);
-    return withOpen(longer, begins).counting(last, before, events.size()).bounded(bytesMax);
+    return withOpen((begins ? Chunk.startingAt(last) : open).with(events), begins);
+  }
+
+  /// @param keys all keys at the revision [#first]
+  KeyHistory withFirstTree(KeyTree keys) {
+    return new KeyHistory(
+        full, open, sealed, trees.plus(first(), keys), recentEvents, size, isLong);
   }
 
   private KeyHistory bounded(long bytesMax) {
     long max = bytesMax > 0 ? bytesMax : isLong ? LONG_BYTES_MAX : SHORT_BYTES_MAX;
     KeyHistory left = this;
-    while (left.bytes > max && !left.full.isEmpty()) {
+    while (left.bytes() > max && !left.full.isEmpty()) {
       Chunk dropped = left.full.firstEntry().getValue();
-      Lengths size =
-          new Lengths(left.bytes - dropped.bytes(), left.heapBytes - dropped.heapBytes());
-      left = keeping(left.full.minusFirstEntry(), open, size);
+      left = keeping(left.full.minusFirstEntry(), open, left.size.minus(dropped));
     }
     return left;
   }
 
   /// The history with only these chunks.
-  private KeyHistory keeping(TreePMap<Long, Chunk> older, Chunk last, Lengths size) {
+  private KeyHistory keeping(TreePMap<Long, Chunk> older, Chunk last, Size kept) {
     long first = older.isEmpty() ? last.start() : older.firstKey();
     return new KeyHistory(
-        older,
-        last,
-        sealed.since(first),
-        trees.tailMap(first),
-        recentEvents,
-        size.all(),
-        size.inHeap(),
-        isLong);
+        older, last, sealed.since(first), trees.tailMap(first), recentEvents, kept, isLong);
   }
 
   /// The last chunk that begins at a revision or before it.
@@ -345,14 +385,14 @@ record KeyHistory(
     Chunk old = chunkOf(revision);
     Chunk rest = after(revision, old);
     if (revision >= open.start()) {
-      return keeping(TreePMap.empty(), rest, new Lengths(rest.bytes(), rest.heapBytes()));
+      return keeping(TreePMap.empty(), rest, Size.NONE.plus(rest));
     }
     TreePMap<Long, Chunk> left = full.tailMap(old.start(), false).plus(revision, rest);
-    Lengths size = new Lengths(open.bytes(), open.heapBytes());
+    Size kept = Size.NONE.plus(open);
     for (Chunk chunk : left.values()) {
-      size = new Lengths(size.all() + chunk.bytes(), size.inHeap() + chunk.heapBytes());
+      kept = kept.plus(chunk);
     }
-    return keeping(left, open, size);
+    return keeping(left, open, kept);
   }
 
   /// The rest of a chunk after one of its revisions. It reads no block.
@@ -375,9 +415,18 @@ record KeyHistory(
   /// last.
   List<KeyChange> eventsAfter(long revision, KeyRange wanted) {
     Chunk chunk = chunkOf(revision);
-    return revision < sealed.end() && revision < chunk.end()
-        ? sealed.blockAfter(revision).events(revision, chunk.end(), wanted)
-        : chunk.events().subList(chunk.after(revision), chunk.events().size());
+    if (revision < sealed.end() && revision < chunk.end()) {
+      return sealed.blockAfter(revision).events(revision, chunk.end(), wanted);
+    }
+    EventList events = chunk.events();
+    boolean isPassedOver =
+        revision == chunk.start()
+            && revision < open.start()
+            && !events.isEmpty()
+            && !events.concerns(wanted);
+    return isPassedOver
+        ? List.of(events.getLast())
+        : events.subList(chunk.after(revision), events.size());
   }
 
   List<KeyChange> eventsOf(Chunk chunk) {

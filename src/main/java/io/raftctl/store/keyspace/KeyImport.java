@@ -2,19 +2,27 @@ package io.raftctl.store.keyspace;
 
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
-import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Lease;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /// Builds a key space from the changes that another store has recorded, with their revisions.
+///
+/// The key space is meant to be written. It has no old trees except for the first one, because a
+/// tree for each change would take most of the time. So reads at old revisions are slow.
 public final class KeyImport {
   /// Leaves room for the revisions that a restore skips.
   private static final long REVISION_MAX = Long.MAX_VALUE / 2;
@@ -22,10 +30,9 @@ public final class KeyImport {
   private final long compacted;
   private final List<KeyChange> events = new ArrayList<>();
   private TreePMap<Long, Lease> leases = TreePMap.empty();
-  private KeyTree pairs = KeyTree.EMPTY;
 
-  /// The keys before `events`.
-  private KeyTree before = pairs;
+  /// The last change of each key, also of those that are deleted.
+  private final Map<Bytes, KeyChange> lastChanges = new LinkedHashMap<>();
 
   private KeyHistory history;
 
@@ -63,23 +70,40 @@ public final class KeyImport {
       skipTo(at - 1);
       changed = at;
     }
-    KeyValue old = pairs.get(pair.key());
+    if (at > revision && history.trees().isEmpty()) {
+      history = history.withFirstTree(tree());
+    }
+    KeyChange last = lastChanges.get(pair.key());
+    KeyValue old = last == null || last.pair().isDeletion() ? null : last.pair();
+    KeyValue previous = last != null && last.revision() == at ? last.previous() : old;
+    KeyChange change = new KeyChange(pair, at > revision ? previous : null);
     if (at > revision) {
       require(
-          pair.isDeletion()
-              || pair.equals(
-                  KeyValue.put(old, pair.key(), Bytes.EMPTY, at, pair.lease()).withValueOf(pair)),
+          pair.isDeletion() || follows(pair, old),
           "the version of a key does not follow from its history");
-      events.add(new KeyChange(pair, before.get(pair.key())));
+      events.add(change);
     }
-    pairs = pairs.with(pair);
+    lastChanges.put(pair.key(), change);
+  }
+
+  private static boolean follows(KeyValue pair, @Nullable KeyValue old) {
+    return pair.version() == (old == null ? 1 : old.version() + 1)
+        && pair.createRevision() == (old == null ? pair.modRevision() : old.createRevision());
+  }
+
+  private Stream<KeyValue> pairs() {
+    return lastChanges.values().stream().map(KeyChange::pair).filter(pair -> !pair.isDeletion());
+  }
+
+  private KeyTree tree() {
+    return KeyTree.ofSorted(pairs().sorted(Comparator.comparing(KeyValue::key)).toList());
   }
 
   /// No change follows up to this revision.
   public void skipTo(long next) throws ContradictionException {
     require(next >= changed && next <= REVISION_MAX, "its revisions are out of order");
     if (!events.isEmpty()) {
-      history = history.with(revision, before, events, Long.MAX_VALUE);
+      history = history.with(revision, events);
       revision = changed;
       events.clear();
     }
@@ -87,19 +111,15 @@ public final class KeyImport {
       history = history.skippedTo(next);
       revision = next;
     }
-    before = pairs;
     changed = next;
   }
 
   /// The leases to which keys are attached, and which were not added.
   public Set<Long> missingLeases() {
-    Set<Long> missing = new TreeSet<>();
-    for (KeyValue pair : pairs.in(KeyRange.ALL)) {
-      if (pair.lease() != 0 && !leases.containsKey(pair.lease())) {
-        missing.add(pair.lease());
-      }
-    }
-    return missing;
+    return pairs()
+        .map(KeyValue::lease)
+        .filter(lease -> lease != 0 && !leases.containsKey(lease))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// The key space, whose history stays until it is compacted.
@@ -107,7 +127,7 @@ public final class KeyImport {
     skipTo(changed);
     var policy =
         new KeySpace.Policy(new Request.Settings(Long.MAX_VALUE, false), TreePSet.empty(), false);
-    return KeySpace.of(revision, compacted, pairs, leases, history, policy);
+    return KeySpace.of(revision, compacted, tree(), leases, history, policy);
   }
 
   private static void require(boolean holds, String problem) throws ContradictionException {

@@ -1,12 +1,13 @@
 package io.raftctl.store.keyspace;
 
 import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// The sorted keys of one node of a [KeyTree]. It is immutable.
+/// The sorted keys of one node of a [KeyTree], or of an [EventList]. It is immutable.
 ///
 /// Each key is an object somewhere in the heap, and reading it mostly misses the processor's cache.
 /// So the index has the head of each key in one array: its first eight bytes after the prefix that
@@ -89,6 +90,12 @@ final class KeyIndex {
     // The heads say nothing about a key with another prefix. A key that is found needs no check.
     int side = compareWithPrefix(key);
     return -(side == 0 ? low : side < 0 ? 0 : heads.length) - 1;
+  }
+
+  boolean hasKeyIn(KeyRange range) {
+    int found = find(range.start());
+    int next = found >= 0 ? found : -found - 1;
+    return next < keys.length && range.contains(Bytes.wrap(keys[next]));
   }
 
   /// The number of heads below this one, all without their last bit. Unlike a binary search, it has

@@ -218,8 +218,8 @@ public final class KeySpace implements StateMachine.State {
     return KEY_BYTES * pairs.size() + length.all() + history.bytes();
   }
 
-  /// The computed size of the keys, the small values and the events in the heap. All nodes have the
-  /// same number.
+  /// The computed size of the keys, the small values and the events in the heap. Nodes differ by
+  /// the events that they have not sealed yet.
   public long heapBytes() {
     return KEY_HEAP_BYTES * pairs.size() + length.inHeap() + history.heapBytes();
   }

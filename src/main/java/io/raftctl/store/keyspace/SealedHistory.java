@@ -15,11 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// @param blocks the oldest first. The first one may begin with compacted events
 /// @param end the revision after which the events are not sealed
 /// @param keys all keys at that revision
-record SealedHistory(List<HistoryBlock> blocks, long end, KeyTree keys) {
+/// @param heapBytes the computed size of the blocks in the heap
+record SealedHistory(List<HistoryBlock> blocks, long end, KeyTree keys, long heapBytes) {
   static final SealedHistory NONE = new SealedHistory(List.of(), 0, KeyTree.EMPTY);
 
   /// The memory of the objects of a pair that is read from a block, without its key.
   private static final int PAIR_BYTES = 104;
+
+  SealedHistory(List<HistoryBlock> blocks, long end, KeyTree keys) {
+    this(blocks, end, keys, blocks.stream().mapToLong(HistoryBlock::residentBytes).sum());
+  }
 
   private int indexAfter(long revision) {
     return BinarySearch.first(blocks.size(), index -> blocks.get(index).end() > revision);

@@ -59,7 +59,9 @@ class LargeValuesTest {
             .sum();
     assertThat(node.valueBytes() - blockBytes).isEqualTo(100L * VALUE_BYTES);
     assertThat(node.space().bytes()).isEqualTo(100L * (130 + 512 + VALUE_BYTES) + 590);
-    assertThat(node.space().heapBytes()).isEqualTo(100L * (140 + 250) + 590);
+    assertThat(node.space().heapBytes() - node.space().historyHeapBytes())
+        .isEqualTo(100L * 140 + 590);
+    assertThat(node.space().historyHeapBytes()).isLessThan(100L * 250);
     assertThat(node.get("key 7").value()).isEqualTo(ValueNode.value(107));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.statemachine.LargeValue;
 import io.raftctl.store.history.BlockOptions;
+import io.raftctl.store.history.HistoryBlock;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
@@ -80,11 +81,18 @@ class HistorySealingTest {
     return all;
   }
 
+  /// What the running total of a history must be.
+  private static long heapBytesOfParts(KeyHistory history) {
+    return history.open().heapBytes()
+        + history.unsealed().values().stream().mapToLong(KeyHistory.Chunk::heapBytes).sum()
+        + history.sealed().blocks().stream().mapToLong(HistoryBlock::residentBytes).sum();
+  }
+
   private void assertSameContent(KeyRange watched) throws Exception {
     assertThat(written(sealed)).isEqualTo(written(plain));
     assertThat(events(sealed, watched)).isEqualTo(events(plain, watched));
     assertThat(sealed.bytes()).isEqualTo(plain.bytes());
-    assertThat(sealed.historyHeapBytes()).isEqualTo(plain.historyHeapBytes());
+    assertThat(sealed.historyHeapBytes()).isEqualTo(heapBytesOfParts(sealed.history()));
     Set<LargeValue> kept = new HashSet<>();
     sealed.forEachLargeValue(kept::add);
     assertThat(events(sealed, KeyRange.ALL))
@@ -164,6 +172,49 @@ class HistorySealingTest {
     apply(new Request.Compact(KeyHistory.TREE_EVENTS + 100));
     assertThat(sealed.history().sealed().blocks()).hasSize(2);
     assertSameContent(KeyRange.ALL);
+  }
+
+  @Test
+  void sealedEventsCountOnlyWhatStaysInTheHeap() throws Exception {
+    put(9_000, 1_000);
+    BlockOptions options = new BlockOptions(0, 1, 2, new BlockOptions.Layout(64, 1 << 20, 8, 64));
+    while (HistorySealing.isDue(sealed, options)) {
+      sealed = HistorySealing.seal(sealed, new HeapBlocks(options)).apply(sealed);
+    }
+
+    assertThat(sealed.historyHeapBytes()).isLessThan(plain.historyHeapBytes() / 10);
+  }
+
+  @Test
+  void fewLargeTransactionsAreSealedToo() throws Exception {
+    List<Request.Operation> puts = new ArrayList<>();
+    for (int key = 0; key < 5_000; key++) {
+      puts.add(Request.Put.of(Bytes.of("k" + key), Bytes.of("v")));
+    }
+    apply(new Request.Txn(List.of(), puts, List.of()));
+    put(1, 1);
+
+    assertThat(plain.history().full()).hasSize(1);
+    sealAll();
+    assertThat(sealed.history().unsealed()).isEmpty();
+    assertSameContent(KeyRange.ALL);
+  }
+
+  @Test
+  void watchPassesOverChunksWithoutItsKeys() throws Exception {
+    put(1_000, 1_000);
+    KeyRange key = KeyRange.key(Bytes.of("k777"));
+    int read = 0;
+    for (long next = 2; next <= plain.revision(); ) {
+      List<KeyChange> events = plain.events(next, key);
+      read += events.size();
+      next = events.getLast().revision() + 1;
+    }
+
+    assertThat(read)
+        .as("the chunk of the key, the open one, and one event of each other")
+        .isLessThan(150);
+    assertThat(events(plain, key)).map(KeyChange::revision).containsExactly(779L);
   }
 
   @Test
