@@ -51,8 +51,7 @@ public final class AsyncApplier implements Applier {
   private final SessionMachine machine;
   private final LogStore log;
   private final PendingRequests pending;
-  private final Runnable workCame;
-  private final Runnable resultsCame;
+  private final NodeExecutors.Wakeups wakeups;
   private final Consumer<Input> toCore;
   private final ReplyGate replies;
   private final ProgramCalls calls;
@@ -62,6 +61,9 @@ public final class AsyncApplier implements Applier {
   private long committed;
   private List<Effects.ReadIndex> reads = new ArrayList<>();
   private List<Runnable> results = new ArrayList<>();
+
+  /// The results after those, which the loop does not get yet.
+  private final List<Runnable> held = new ArrayList<>();
 
   /// The requests for the state. One state answers all of them. It is made once `stateAfter` is
   /// applied, the last entry that was committed at the first request. So a machine that needs long
@@ -93,8 +95,7 @@ public final class AsyncApplier implements Applier {
   private long ledTerm;
 
   /// @param recovered the state that the machine has from a snapshot
-  /// @param workCame wakes the worker; must not block
-  /// @param resultsCame wakes the loop for another turn; must not block
+  /// @param wakeups wake the worker and the loop; they must not block
   /// @param toCore takes inputs for the core: marks to propose ([ReplyGate]), and entries that are
   ///   damaged; must not block
   public AsyncApplier(
@@ -102,16 +103,14 @@ public final class AsyncApplier implements Applier {
       LogStore log,
       PendingRequests pending,
       NodeStorage.Recovered recovered,
-      Runnable workCame,
-      Runnable resultsCame,
+      NodeExecutors.Wakeups wakeups,
       Consumer<Input> toCore,
       ReplyGate replies,
       ProgramCalls calls) {
     this.machine = machine;
     this.log = log;
     this.pending = pending;
-    this.workCame = workCame;
-    this.resultsCame = resultsCame;
+    this.wakeups = wakeups;
     this.toCore = toCore;
     this.replies = replies;
     this.calls = calls;
@@ -164,7 +163,7 @@ public final class AsyncApplier implements Applier {
       synchronized (this) {
         committed = newlyCommitted.getLast().index();
       }
-      workCame.run();
+      wakeups.applier().run();
     }
   }
 
@@ -181,7 +180,7 @@ public final class AsyncApplier implements Applier {
           read.ticket(), new Answer.Unavailable("too many reads wait for the state machine"));
     }
     if (!confirmed.isEmpty()) {
-      workCame.run();
+      wakeups.applier().run();
     }
   }
 
@@ -211,7 +210,7 @@ public final class AsyncApplier implements Applier {
   @Override
   public synchronized void received(AppliedState state) {
     installing = newest(installing, state);
-    workCame.run();
+    wakeups.applier().run();
   }
 
   private static AppliedState newest(@Nullable AppliedState known, AppliedState state) {
@@ -222,7 +221,7 @@ public final class AsyncApplier implements Applier {
   public synchronized void state(Consumer<@Nullable AppliedState> taker) {
     stateAfter = takers.isEmpty() ? committed : stateAfter;
     takers.add(taker);
-    workCame.run();
+    wakeups.applier().run();
   }
 
   /// Runs the results that the worker has produced since the last turn.
@@ -234,13 +233,13 @@ public final class AsyncApplier implements Applier {
     }
     done.forEach(Runnable::run);
     if (done.size() >= RESULTS_MAX) {
-      workCame.run(); // The worker paused because the queue was full.
+      wakeups.applier().run(); // The worker paused because the queue was full.
     }
   }
 
   /// Does one piece of work, which takes as long as the state machine needs for it.
   ///
-  /// @return false if there is nothing to do until `workCame` is called
+  /// @return false if there is nothing to do until the worker is woken
   public boolean step() {
     try {
       return install() || work();
@@ -417,11 +416,27 @@ public final class AsyncApplier implements Applier {
 
   /// Sends results to the loop.
   private final class Results implements WaitingClients {
+    /// While more entries wait, results are held for a moment. Clients that are answered one by one
+    /// send their next commands one by one, which then share neither a message nor an fsync.
     private void send(Runnable result) {
+      boolean isFirst;
       synchronized (AsyncApplier.this) {
-        results.add(result);
+        isFirst = held.isEmpty();
+        held.add(result);
       }
-      resultsCame.run();
+      if (batch.size() <= 1) {
+        release();
+      } else if (isFirst) {
+        wakeups.soon().execute(this::release);
+      }
+    }
+
+    private void release() {
+      synchronized (AsyncApplier.this) {
+        results.addAll(held);
+        held.clear();
+      }
+      wakeups.loop().run();
     }
 
     @Override

@@ -8,7 +8,8 @@ public record NodeExecutors(Wakeups wakeups, ForLog log, ForValues values, ForSn
   /// @param inputArrived causes a turn for an input
   /// @param loop causes a turn, even without an input
   /// @param applier causes calls of [NodeParts#stepApplier]
-  public record Wakeups(Runnable inputArrived, Runnable loop, Runnable applier) {}
+  /// @param soon runs a brief task within a few milliseconds, on any thread
+  public record Wakeups(Runnable inputArrived, Runnable loop, Runnable applier, Executor soon) {}
 
   /// @param writes writes the entries that wait in memory
   /// @param syncs syncs them; it may run its task at once on the calling thread

@@ -87,6 +87,7 @@ public final class NodeParts {
     this.distances = new PeerDistances(setup.core(), setup.tick(), listener.log());
     this.sessions = new SessionMachine(machine, new SessionTable(setup.sessions()));
     this.loop = recover(setup, executors, random);
+    node.localReaders().begin(executors.wakeups().loop());
     this.parts =
         new Node.Parts(
             loop,
@@ -155,8 +156,7 @@ public final class NodeParts {
             log,
             node.pending(),
             applied,
-            executors.wakeups().applier(),
-            executors.wakeups().loop(),
+            executors.wakeups(),
             inbox::put,
             replies,
             new ProgramCalls(
@@ -215,6 +215,7 @@ public final class NodeParts {
         isShort ? inbox.drainShortTo(arrived) : inbox.drainTo(arrived, TURN_LIMIT);
     long now = clock.nanos();
     distances.merge(transport.roundTrips(), now, inputs);
+    node.localReaders().merge(now, inputs);
     ticks.merge(arrived, loop.raft().ticksToSpare(), now, inputs);
     if (!inputs.isEmpty() || hasMore || isForced) {
       inputs.addFirst(leaseClock.at(now));

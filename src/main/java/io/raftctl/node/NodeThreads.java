@@ -10,6 +10,7 @@ import io.raftctl.statemachine.StateMachine;
 import io.raftctl.transport.Transport;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,6 +24,9 @@ import java.util.random.RandomGenerator;
 /// Runs a node's [NodeParts] on real threads. It makes no decisions, because the simulator does not
 /// run it.
 public final class NodeThreads implements AutoCloseable {
+  private static final Executor SOON =
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Runnable::run);
+
   private final Node node;
   private final NodeListener listener;
   private final StateMachine machine;
@@ -67,7 +71,7 @@ public final class NodeThreads implements AutoCloseable {
     this.loading = background("load-" + config.id());
     NodeExecutors executors =
         new NodeExecutors(
-            new NodeExecutors.Wakeups(threads::arrived, threads::wake, applying::wake),
+            new NodeExecutors.Wakeups(threads::arrived, threads::wake, applying::wake, SOON),
             new NodeExecutors.ForLog(guarded(syncing), Runnable::run),
             new NodeExecutors.ForValues(guarded(writing), guarded(this::read)),
             new NodeExecutors.ForSnapshots(guarded(saving), guarded(moving), loading));

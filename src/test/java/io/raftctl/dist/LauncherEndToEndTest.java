@@ -295,12 +295,14 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @Test
     @LongRun
-    void newMembersOptimizeTheirCodeLaterThanFounders() throws Exception {
+    void newMembersAndNodesWithAProgramOptimizeTheirCodeLater() throws Exception {
       String java = fakeJavaHome("echo \"$@\"").toString();
       String later = "Tier2InvokeNotifyFreqLog=17";
       for (Order joining :
           List.of(
               raftctl("node", "--join", "127.0.0.1:1"),
+              raftctl("node", "--exec", "cat"),
+              raftctl("node").with("RAFTCTL_EXEC", "cat"),
               raftctl("etcd", "--initial-cluster-state=existing"),
               raftctl("etcd", "--initial-cluster-state", "existing"),
               raftctl("etcd").with("ETCD_INITIAL_CLUSTER_STATE", "existing"))) {

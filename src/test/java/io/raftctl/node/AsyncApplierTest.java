@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class AsyncApplierTest {
   private final List<Input> toCore = new ArrayList<>();
   private int workCalls;
   private int turnCalls;
+  private Executor soon = Runnable::run;
 
   private static Entry incr(long index) {
     SessionCommand command =
@@ -144,8 +146,8 @@ class AsyncApplierTest {
         log,
         pending,
         NodeStorage.Recovered.NOTHING,
-        () -> workCalls++,
-        () -> turnCalls++,
+        new NodeExecutors.Wakeups(
+            () -> {}, () -> turnCalls++, () -> workCalls++, task -> soon.execute(task)),
         toCore::add,
         new ReplyGate(ticksMax, () -> {}),
         new ProgramCalls(ticksMax, Duration.ofMillis(15), () -> {}, new Duties(NodeClock.SYSTEM)));
@@ -195,6 +197,36 @@ class AsyncApplierTest {
       assertThat(machine.ran).as("all entries after its last state").endsWith(3L, 4L, 4L, 5L);
       assertThat(machine.query("get n".getBytes(UTF_8))).isEqualTo(Reply.ok("5"));
       assertThat(toCore).as("nothing is damaged").isEmpty();
+    }
+  }
+
+  @Test
+  void resultsAreHeldWhileMoreEntriesWaitButNotForever() {
+    FileDisk disk = FileDisk.open(folder.resolve("data"));
+    try (disk;
+        LogStore log = openLog(disk)) {
+      List<Runnable> timers = new ArrayList<>();
+      soon = timers::add;
+      List<Entry> entries = List.of(incr(1), incr(2), incr(3), incr(4));
+      log.write(new HardState(1, null), entries);
+      AsyncApplier applier = applier(log, 0);
+      applier.apply(entries);
+
+      while (machine.ran.size() < 2) {
+        assertThat(applier.step()).isTrue();
+      }
+      applier.apply(List.of());
+      assertThat(applier.applied()).isEqualTo(EntryId.NONE);
+
+      assertThat(timers).hasSize(1);
+      timers.removeFirst().run();
+      applier.apply(List.of());
+      assertThat(applier.applied()).isEqualTo(new EntryId(1, 2));
+
+      work(applier);
+      applier.apply(List.of());
+      assertThat(applier.applied()).as("without a timer").isEqualTo(new EntryId(1, 4));
+      assertThat(turnCalls).isEqualTo(2);
     }
   }
 

@@ -89,8 +89,7 @@ final class LoneNode {
                 log,
                 pending,
                 nothing,
-                wake,
-                wake,
+                new NodeExecutors.Wakeups(wake, wake, wake, Runnable::run),
                 next::add,
                 new ReplyGate(0, wake),
                 new ProgramCalls(0, Duration.ofMillis(15), wake, new Duties(NodeClock.SYSTEM)))

@@ -160,7 +160,9 @@ final class Program implements AutoCloseable {
     while (true) {
       boolean ended = !process.isAlive() || inputClosed || closed;
       boolean written = writer == null || !writer.isAlive();
-      Activity now = written && !ended ? activity(lastOutput) : Activity.BUSY;
+      // An inspection costs more than a quick program needs for its line.
+      boolean mayBeOver = written && !ended && (lines > 0 || idle >= YIELDS);
+      Activity now = mayBeOver ? activity(lastOutput) : Activity.BUSY;
       boolean wrote = read();
       if (isOver(now, slept)) {
         return answer(now);

@@ -32,8 +32,8 @@ public final class ProcessTree implements AutoCloseable {
   /// The standard input of a process that has none, as a shell starts it in the background.
   private static final String NO_INPUT = "/dev/null";
 
-  /// The number of links of a task folder with one thread.
-  private static final int LINKS_OF_ONE = 3;
+  /// The position of the number of threads among the fields of `stat` that follow the name.
+  private static final int THREADS_FIELD = 17;
 
   /// The numbers of system calls on this processor.
   ///
@@ -111,11 +111,15 @@ public final class ProcessTree implements AutoCloseable {
       String process = left.removeFirst();
       String input = all ? "" : input(process);
       String tasks = "/proc/" + process + "/task/";
-      String[] threads = threads(tasks, process);
+      String mainStat = statOrEmpty(tasks + process);
+      String[] threads = hasOneThread(mainStat) ? new String[] {process} : threads(tasks, process);
       for (String thread : threads) {
         try {
+          String stat = hasOneThread(mainStat) ? mainStat : read(tasks + thread + "/stat");
           Activity now =
-              input.equals(NO_INPUT) ? null : activity(tasks + thread, threads.length == 1, calls);
+              input.equals(NO_INPUT)
+                  ? null
+                  : activity(tasks + thread, stat, threads.length == 1, calls);
           if (now == Activity.BUSY && all) {
             return now;
           }
@@ -169,15 +173,23 @@ public final class ProcessTree implements AutoCloseable {
     return name >= 0 && "SDZ".indexOf(stat.charAt(name + 2)) >= 0;
   }
 
-  private static String[] threads(String tasks, String process) {
+  private String statOrEmpty(String thread) {
     try {
-      if (Files.getAttribute(Path.of(tasks), "unix:nlink") instanceof Integer links
-          && links == LINKS_OF_ONE) {
-        return new String[] {process};
-      }
+      return read(thread + "/stat");
     } catch (IOException e) {
-      // The process has just ended; the next read detects that.
+      return ""; // The process has just ended; the next read detects that.
     }
+  }
+
+  private static boolean hasOneThread(String stat) {
+    int space = stat.lastIndexOf(") ") + 1;
+    for (int field = 0; field < THREADS_FIELD && space > 0; field++) {
+      space = stat.indexOf(' ', space + 1);
+    }
+    return space > 0 && stat.startsWith(" 1 ", space);
+  }
+
+  private static String[] threads(String tasks, String process) {
     String[] threads = new File(tasks).list();
     return threads == null ? new String[] {process} : threads;
   }
@@ -187,12 +199,12 @@ public final class ProcessTree implements AutoCloseable {
   /// @param thread its folder
   /// @param alone whether its process has no other thread
   /// @return null if the thread has ended, or waits for a child
-  private @Nullable Activity activity(String thread, boolean alone, Calls calls)
+  private @Nullable Activity activity(String thread, String stat, boolean alone, Calls calls)
       throws IOException {
     // A process that was stopped within a system call still shows that call, so `stat` must show
     // that it is not stopped. `stat` comes first, because the process may be resumed before the
     // second file is read.
-    if (!isAsleep(read(thread + "/stat"))) {
+    if (!isAsleep(stat)) {
       return Activity.BUSY;
     }
     // The number and arguments of the call; `running` or -1 if there is none.

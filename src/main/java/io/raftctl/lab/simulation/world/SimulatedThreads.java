@@ -44,7 +44,7 @@ final class SimulatedThreads {
 
   NodeExecutors executors(Runnable inputArrived, Runnable wakeLoop, Runnable wakeApplier) {
     return new NodeExecutors(
-        new NodeExecutors.Wakeups(inputArrived, wakeLoop, wakeApplier),
+        new NodeExecutors.Wakeups(inputArrived, wakeLoop, wakeApplier, Runnable::run),
         new NodeExecutors.ForLog(this::writeLog, action -> planOnDisk(syncMicros, action)),
         new NodeExecutors.ForValues(this::onPageCache, this::onPageCache),
         new NodeExecutors.ForSnapshots(
