@@ -272,7 +272,7 @@ public final class NodeServer implements AutoCloseable {
     peering.start(admin, listening);
     taken.push(this::saveProgramState);
     taken.push(() -> finishRequests(connections));
-    taken.push(this::handOver);
+    taken.push(() -> handOver(traffic));
     operatorPort.start();
     new ReadyFile(settings.readyFile()).write(readyLine());
   }
@@ -466,7 +466,9 @@ public final class NodeServer implements AutoCloseable {
   /// A stopping leader first hands the leadership to another node, which saves clients the wait for
   /// an election. The leader stops even if no node takes over in time, or if its disk fails
   /// meanwhile. A node that has halted answers no more requests until it is closed.
-  private void handOver() {
+  ///
+  /// If the whole cluster stops, no node can take over, so the wait ends with their connections.
+  private void handOver(MessageCounts traffic) {
     NodeStatus before = node.status();
     if (!before.leads() || !hasPeers()) {
       return;
@@ -474,13 +476,16 @@ public final class NodeServer implements AutoCloseable {
     Duration limit = HAND_OVER_MAX.plus(settings.timing().messageDelay().multipliedBy(4));
     CompletableFuture<Answer> over =
         node.request(new NodeRequest.Transfer(null), limit, Cancellation.NEVER);
-    CompletableFuture.anyOf(over, halted).join();
+    CompletableFuture<?> isAlone =
+        node.when(now ->
+            !now.members().hasQuorum(id -> id.equals(now.id()) || traffic.linkFailure(id) == null));
+    CompletableFuture.anyOf(over, isAlone, halted).join();
     if (over.getNow(null) instanceof Answer.Done done) {
       log.accept("handed over to " + done.reply().text());
       // The new leader sends entries on a new connection, which this node refuses once it drains.
       // Without these entries, the reads in progress could not be answered.
       CompletableFuture<?> followed = node.when(now -> now.log().lastTerm() > before.term());
-      await(CompletableFuture.anyOf(followed, halted), limit);
+      await(CompletableFuture.anyOf(followed, isAlone, halted), limit);
     }
   }
 

@@ -86,7 +86,10 @@ public final class NodeProcess {
   private static final class Running {
     final ProcessIdentity identity;
     final CompletableFuture<OptionalInt> exit;
-    final boolean isChild;
+
+    /// Null if another session has started the process.
+    final @Nullable Process child;
+
     volatile boolean endExpected;
 
     /// Whether this session has paused the process.
@@ -98,18 +101,30 @@ public final class NodeProcess {
     /// are sent.
     final List<Runnable> delayed = new ArrayList<>();
 
-    Running(ProcessIdentity identity, CompletableFuture<OptionalInt> exit, boolean isChild) {
+    Running(
+        ProcessIdentity identity, CompletableFuture<OptionalInt> exit, @Nullable Process child) {
       this.identity = identity;
       this.exit = exit;
-      this.isChild = isChild;
+      this.child = child;
     }
 
     /// Java reports the end of a process that is no child up to five seconds late.
     boolean hasEnded() {
-      if (!isChild && !exit.isDone() && !identity.alive()) {
+      if (child == null && !exit.isDone() && !identity.alive()) {
         exit.complete(OptionalInt.empty());
       }
       return exit.isDone();
+    }
+
+    /// Java delays its exit by 0.3 s while a thread reads standard input.
+    void closeInput() {
+      try {
+        if (child != null) {
+          child.getOutputStream().close();
+        }
+      } catch (IOException e) {
+        // The process has ended already.
+      }
     }
 
     void releaseGuard() {
@@ -215,7 +230,7 @@ public final class NodeProcess {
       builder.environment().put(RunningCluster.NAME_VARIABLE, now.name());
       Process process = builder.start();
       var exit = process.onExit().thenApply(ended -> OptionalInt.of(ended.exitValue()));
-      watch(new Running(ProcessIdentity.of(process.toHandle()), exit, true));
+      watch(new Running(ProcessIdentity.of(process.toHandle()), exit, process));
     } catch (IOException e) {
       throw FileErrors.failed("cannot start node " + id(), e);
     }
@@ -254,10 +269,16 @@ public final class NodeProcess {
   /// Asks the process to end, and kills it if it does not. Returns false if there was none, or if
   /// it has not ended in time.
   public boolean stop() {
-    return terminate(STOP_TIMEOUT) || kill();
+    Running now = send(Signal.TERM);
+    if (now == null) {
+      return false;
+    }
+    now.closeInput();
+    return waitForEnd(now, STOP_TIMEOUT) || kill();
   }
 
-  /// Asks the process to end. Returns false if there was none, or if it has not ended in time.
+  /// Sends SIGTERM and nothing else. Returns false if there was no process, or if it has not ended
+  /// in time.
   boolean terminate(Duration atMost) {
     return end(Signal.TERM, atMost);
   }
@@ -422,9 +443,15 @@ public final class NodeProcess {
   }
 
   private boolean end(Signal signal, Duration timeout) {
+    Running now = send(signal);
+    return now != null && waitForEnd(now, timeout);
+  }
+
+  /// Sends a signal that ends the process, and returns that process; null if there is none.
+  private @Nullable Running send(Signal signal) {
     Running now = alive();
     if (now == null) {
-      return false;
+      return null;
     }
     TimedFaults.forget(directory, id());
     now.endExpected = true;
@@ -432,7 +459,7 @@ public final class NodeProcess {
     if (signal == Signal.TERM) {
       Signal.CONT.sendTo(now.identity); // A frozen process must run again to be able to end.
     }
-    return waitForEnd(now, timeout);
+    return now;
   }
 
   /// Uses a process that another session has started, if it still runs.
@@ -446,7 +473,7 @@ public final class NodeProcess {
     Optional<ProcessHandle> process = listed.running();
     if (process.isPresent()) {
       var exit = process.get().onExit().thenApply(ended -> OptionalInt.empty());
-      watch(new Running(listed, exit, false));
+      watch(new Running(listed, exit, null));
     }
   }
 
