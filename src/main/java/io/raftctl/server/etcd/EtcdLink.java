@@ -16,6 +16,7 @@ import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.LeaseGrantRequest;
 import io.raftctl.proto.etcd.LeaseGrpc;
 import io.raftctl.proto.etcd.LeaseKeepAliveRequest;
+import io.raftctl.proto.etcd.LeaseKeepAliveResponse;
 import io.raftctl.proto.etcd.LeaseLeasesRequest;
 import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LeaseStatus;
@@ -29,6 +30,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.PeerChannels;
+import io.raftctl.server.grpc.PeerChannels.Rpc;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.LocalMember;
@@ -50,20 +52,22 @@ public final class EtcdLink implements LeaderLink {
   private final LocalMember served;
   private final PeerChannels channels;
   private final IoThread io;
-  private final PutBatches batches;
+  private final PutBatches puts;
+  private final RenewalBatches renewals;
 
   public EtcdLink(LocalMember served, PeerChannels channels, IoThread io) {
     this.served = served;
     this.channels = channels;
     this.io = io;
-    this.batches = new PutBatches(this::sendBatch, io);
+    this.puts = new PutBatches(this::sendPuts, io);
+    this.renewals = new RenewalBatches(this::sendRenewals, io);
   }
 
   @Override
   public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {
     return switch (request) {
       case Request.Put put when PutBatches.takes(to, put) && isConnected(to.leader()) ->
-          batches.add(to, ForwardedMessages.put(put));
+          puts.add(to, ForwardedMessages.put(put));
       case Request.Put put ->
           send(to, KVGrpc.getPutMethod(), ForwardedMessages.put(put))
               .thenApply(ForwardedMessages::result);
@@ -125,9 +129,14 @@ public final class EtcdLink implements LeaderLink {
   }
 
   @Override
-  public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
+  public CompletableFuture<LeaseService.State> renew(
+      Forwarding to, long lease, boolean mayRenewAll) {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
-    return send(to, LeaseGrpc.getLeaseKeepAliveMethod(), request)
+    // A refusal would end the stream of a whole batch.
+    boolean isBatched = mayRenewAll && Batches.takes(to) && isConnected(to.leader());
+    return (isBatched
+            ? renewals.add(to, request)
+            : send(to, LeaseGrpc.getLeaseKeepAliveMethod(), request))
         .thenApply(reply -> {
           long seconds = reply.getTTL();
           long revision = reply.getHeader().getRevision();
@@ -182,25 +191,32 @@ public final class EtcdLink implements LeaderLink {
               }
               Duration left = timeout.minusNanos(queuedNanos);
               return sendNow(
-                  to, method, request, client.atMost(left.isPositive() ? left : Duration.ZERO));
+                  to,
+                  Rpc.of(method, request),
+                  client.atMost(left.isPositive() ? left : Duration.ZERO));
             },
             io::execute);
   }
 
-  private CompletableFuture<PutBatchReply> sendBatch(Forwarding to, PutBatch puts) {
-    return sendNow(to, RelayGrpc.getPutsMethod(), puts, to.caller().timeout());
+  private CompletableFuture<PutBatchReply> sendPuts(Forwarding to, PutBatch batch) {
+    return sendNow(to, Rpc.of(RelayGrpc.getPutsMethod(), batch), to.caller().timeout());
+  }
+
+  private CompletableFuture<List<LeaseKeepAliveResponse>> sendRenewals(
+      Forwarding to, List<LeaseKeepAliveRequest> batch) {
+    return sendNow(
+        to, Rpc.ofAll(LeaseGrpc.getLeaseKeepAliveMethod(), batch), to.caller().timeout());
   }
 
   /// Never waits for a connection, because the client could give up meanwhile.
-  private <Q, A> CompletableFuture<A> sendNow(
-      Forwarding to, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+  private <R> CompletableFuture<R> sendNow(Forwarding to, Rpc<?, ?, R> rpc, Duration timeout) {
     Address leader = address(to.leader());
     Cancellation client = to.caller().cancellation();
     if (leader == null || client.isCancelled() || timeout.isZero()) {
       return CompletableFuture.failedFuture(unsent());
     }
     Metadata headers = CallHeaders.passingOn(served.node(), to.caller());
-    CompletableFuture<A> call = channels.callIfConnected(leader, method, request, headers, timeout);
+    CompletableFuture<R> call = channels.callIfConnected(leader, rpc, headers, timeout);
     client.attach(call);
     return withProblems(call);
   }

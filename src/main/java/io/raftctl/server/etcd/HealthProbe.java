@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.JsonData;
@@ -9,7 +10,6 @@ import io.raftctl.node.Readiness;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.AdminService;
@@ -61,7 +61,7 @@ public final class HealthProbe {
   public CompletableFuture<RouteResponse> health(RouteRequest request, Caller caller) {
     boolean mayBeFull = excluded(request).contains("NOSPACE");
     boolean isLocal = "true".equals(request.query().get("serializable"));
-    return Blocking.start(() -> reasonOfHealth(mayBeFull, isLocal))
+    return reasonOfHealth(mayBeFull, isLocal)
         .exceptionally(_ -> "RANGE ERROR:" + LATE)
         .completeOnTimeout("RANGE ERROR:" + LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
         .thenApply(reason ->
@@ -72,17 +72,25 @@ public final class HealthProbe {
                         .and("reason", reason))));
   }
 
-  private String reasonOfHealth(boolean mayBeFull, boolean isLocal) {
+  private CompletableFuture<String> reasonOfHealth(boolean mayBeFull, boolean isLocal) {
     NodeId leader = isLocal ? served.id() : served.node().status().leader();
     if (leader == null) {
-      return "RAFT NO LEADER";
+      return completedFuture("RAFT NO LEADER");
     }
+    Check read = isLocal ? Check.SERIALIZABLE_READ : Check.LINEARIZABLE_READ;
+    return (mayBeFull ? completedFuture(false) : isFull(leader))
+        .thenCompose(isFull ->
+            isFull
+                ? completedFuture("ALARM NOSPACE")
+                : reason(read)
+                    .thenApply(reason -> reason.isEmpty() ? "" : "RANGE ERROR:" + reason));
+  }
+
+  private CompletableFuture<Boolean> isFull(NodeId leader) {
     boolean hasAlarm = !store.localKeys().alarms().isEmpty();
-    if (!mayBeFull && (hasAlarm || admin.isFull(served.id()) || admin.isFull(leader))) {
-      return "ALARM NOSPACE";
-    }
-    String reason = reason(isLocal ? Check.SERIALIZABLE_READ : Check.LINEARIZABLE_READ);
-    return reason.isEmpty() ? "" : "RANGE ERROR:" + reason;
+    return admin
+        .isFull(served.id())
+        .thenCompose(isFull -> isFull || hasAlarm ? completedFuture(true) : admin.isFull(leader));
   }
 
   /// `/livez`, `/readyz`, and their single checks, such as `/readyz/non_learner`.
@@ -101,7 +109,7 @@ public final class HealthProbe {
     boolean isWell = true;
     for (Check check : checks) {
       if (!excluded(request).contains(check.word())) {
-        String reason = reason(check);
+        String reason = reason(check).join();
         isWell &= reason.isEmpty();
         lines.append(
             reason.isEmpty()
@@ -113,25 +121,30 @@ public final class HealthProbe {
     return isWell ? text(200, (isVerbose ? lines : "") + "ok\n") : text(503, lines + "\n");
   }
 
-  private String reason(Check check) {
+  private CompletableFuture<String> reason(Check check) {
     NodeStatus now = served.node().status();
-    return switch (check) {
-      case DATA_CORRUPTION -> served.node().corruption();
-      case SERIALIZABLE_READ -> served.node().halted() == null ? "" : "etcdserver: server stopped";
-      case LINEARIZABLE_READ ->
-          now.leader() == null
-              ? "etcdserver: no leader"
-              : Readiness.obstacle(served.node()).orElseGet(this::read);
-      case NON_LEARNER -> now.members().staysLearner(now.id()) ? "not supported for learner" : "";
-    };
+    String obstacle =
+        switch (check) {
+          case DATA_CORRUPTION -> served.node().corruption();
+          case SERIALIZABLE_READ ->
+              served.node().halted() == null ? "" : "etcdserver: server stopped";
+          case LINEARIZABLE_READ ->
+              now.leader() == null
+                  ? "etcdserver: no leader"
+                  : Readiness.obstacle(served.node()).orElse("");
+          case NON_LEARNER ->
+              now.members().staysLearner(now.id()) ? "not supported for learner" : "";
+        };
+    return check == Check.LINEARIZABLE_READ && obstacle.isEmpty()
+        ? read()
+        : completedFuture(obstacle);
   }
 
-  private String read() {
+  private CompletableFuture<String> read() {
     return store
         .execute(Caller.NODE.withTimeout(PROBE_MAX), PROBE, Result.class)
         .handle((_, failure) -> failure == null ? "" : LATE)
-        .completeOnTimeout(LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+        .completeOnTimeout(LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static List<String> excluded(RouteRequest request) {

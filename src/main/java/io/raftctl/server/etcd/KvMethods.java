@@ -194,9 +194,9 @@ public final class KvMethods {
   private CompletableFuture<PutBatchReply> puts(Caller caller, PutBatch batch) {
     List<PutRequest> puts = batch.getPutsList();
     if (puts.isEmpty()
-        || puts.size() > PutBatches.PUTS_MAX
+        || puts.size() > Batches.REQUESTS_MAX
         || puts.stream().anyMatch(PutRequest::getPrevKv)) {
-      String rule = "a batch has 1 to " + PutBatches.PUTS_MAX + " puts, and none with prev_kv";
+      String rule = "a batch has 1 to " + Batches.REQUESTS_MAX + " puts, and none with prev_kv";
       throw new RequestException(ErrorCode.INVALID, rule, "use KV.Put");
     }
     Caller withoutId = caller.withWriteId(null);

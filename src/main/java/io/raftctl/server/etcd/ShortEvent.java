@@ -1,7 +1,6 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
 import io.raftctl.proto.etcd.Event;
 import io.raftctl.server.connection.ShortMessage;
 import io.raftctl.store.request.KeyChange;
@@ -50,7 +49,12 @@ final class ShortEvent implements ShortMessage {
   }
 
   @Override
-  public Message toMessage() {
-    return StoreReplies.event(event);
+  public void printJson(StringBuilder json) {
+    pair.printJson(
+        json.append(event.pair().isDeletion() ? "{\"type\":\"DELETE\",\"kv\":" : "{\"kv\":"));
+    if (previous != null) {
+      previous.printJson(json.append(",\"prev_kv\":"));
+    }
+    json.append('}');
   }
 }

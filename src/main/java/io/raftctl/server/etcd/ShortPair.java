@@ -8,19 +8,19 @@ import static io.raftctl.proto.etcd.KeyValue.VALUE_FIELD_NUMBER;
 import static io.raftctl.proto.etcd.KeyValue.VERSION_FIELD_NUMBER;
 
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.raftctl.server.connection.ShortMessage;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// The same bytes as [StoreReplies#keyValue], for a pair that [#fits].
-record ShortPair(KeyValue pair, int length) implements ShortMessage {
+/// The same bytes as [StoreReplies#keyValue]. Their length is known without a read of the value.
+public record ShortPair(KeyValue pair, int length) implements ShortMessage {
   private static final int BYTES_MAX = 2 << 10;
 
-  ShortPair(KeyValue pair) {
+  public ShortPair(KeyValue pair) {
     this(
         pair,
         bytesLength(pair.key().length())
@@ -31,6 +31,7 @@ record ShortPair(KeyValue pair, int length) implements ShortMessage {
             + numberLength(pair.lease()));
   }
 
+  /// Whether a reply may encode the pair in one step.
   static boolean fits(@Nullable KeyValue pair) {
     return pair == null || pair.length() <= BYTES_MAX;
   }
@@ -82,7 +83,28 @@ record ShortPair(KeyValue pair, int length) implements ShortMessage {
   }
 
   @Override
-  public Message toMessage() {
-    return StoreReplies.keyValue(pair);
+  public void printJson(StringBuilder json) {
+    int start = json.length();
+    print("key", pair.key(), json);
+    print("create_revision", pair.createRevision(), json);
+    print("mod_revision", pair.modRevision(), json);
+    print("version", pair.version(), json);
+    print("value", pair.value(), json);
+    print("lease", pair.lease(), json);
+    json.setCharAt(start, '{'); // In place of the first comma. Each pair has a revision.
+    json.append('}');
+  }
+
+  private static void print(String field, Bytes bytes, StringBuilder json) {
+    if (bytes.length() > 0) {
+      String text = Base64.getEncoder().encodeToString(bytes.shared());
+      json.append(",\"").append(field).append("\":\"").append(text).append('"');
+    }
+  }
+
+  private static void print(String field, long number, StringBuilder json) {
+    if (number != 0) {
+      json.append(",\"").append(field).append("\":\"").append(number).append('"');
+    }
   }
 }

@@ -20,12 +20,15 @@ import io.raftctl.transport.grpc.NodeRefusal;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Connections to the ports of other nodes. A connection is kept for the next request, because a
@@ -141,6 +144,20 @@ public final class PeerChannels implements AutoCloseable {
     }
   }
 
+  /// The requests of one call, each of which gets one reply.
+  ///
+  /// @param result makes the result of the call from all replies
+  public record Rpc<Q, A, R>(
+      MethodDescriptor<Q, A> method, List<Q> requests, Function<List<A>, R> result) {
+    public static <Q, A> Rpc<Q, A, A> of(MethodDescriptor<Q, A> method, Q request) {
+      return new Rpc<>(method, List.of(request), List::getFirst);
+    }
+
+    public static <Q, A> Rpc<Q, A, List<A>> ofAll(MethodDescriptor<Q, A> method, List<Q> requests) {
+      return new Rpc<>(method, requests, replies -> replies);
+    }
+  }
+
   /// Sends one request to the node at the address, and returns without waiting for its one reply.
   ///
   /// A kept connection may have died unnoticed. If it fails before the time limit, the request is
@@ -161,7 +178,13 @@ public final class PeerChannels implements AutoCloseable {
     CompletableFuture<A> result = new CompletableFuture<>();
     start(
         new Call<>(
-            address, method, request, headers, deadline, isRepeatable, new Departure(), result));
+            address,
+            Rpc.of(method, request),
+            headers,
+            deadline,
+            isRepeatable,
+            new Departure(),
+            result));
     return result;
   }
 
@@ -208,36 +231,31 @@ public final class PeerChannels implements AutoCloseable {
   }
 
   /// Like [#call], but the request is sent at once or never.
-  public <Q, A> CompletableFuture<A> callIfConnected(
-      Address address,
-      MethodDescriptor<Q, A> method,
-      Q request,
-      Metadata headers,
-      Duration timeout) {
+  public <R> CompletableFuture<R> callIfConnected(
+      Address address, Rpc<?, ?, R> rpc, Metadata headers, Duration timeout) {
     Kept connection = current(address);
     if (connection == null || !connection.isReady()) {
       return CompletableFuture.failedFuture(new NoAnswerException(Status.UNAVAILABLE, false));
     }
     Deadline deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    CompletableFuture<A> result = new CompletableFuture<>();
+    CompletableFuture<R> result = new CompletableFuture<>();
     send(
-        new Call<>(address, method, request, headers, deadline, false, new Departure(), result),
+        new Call<>(address, rpc, headers, deadline, false, new Departure(), result),
         connection,
         false);
     return result;
   }
 
-  private record Call<Q, A>(
+  private record Call<Q, A, R>(
       Address address,
-      MethodDescriptor<Q, A> method,
-      Q request,
+      Rpc<Q, A, R> rpc,
       Metadata headers,
       Deadline deadline,
       boolean isRepeatable,
       Departure departure,
-      CompletableFuture<A> result) {}
+      CompletableFuture<R> result) {}
 
-  private void start(Call<?, ?> call) {
+  private void start(Call<?, ?, ?> call) {
     Kept used = current(call.address);
     if (used != null) {
       send(call, used, true);
@@ -256,7 +274,7 @@ public final class PeerChannels implements AutoCloseable {
   }
 
   /// @param mayReconnect whether a failure may be followed by an attempt over a new connection
-  private <Q, A> void send(Call<Q, A> call, Kept connection, boolean mayReconnect) {
+  private <Q, A, R> void send(Call<Q, A, R> call, Kept connection, boolean mayReconnect) {
     if (call.result.isCancelled()) {
       return;
     }
@@ -275,7 +293,8 @@ public final class PeerChannels implements AutoCloseable {
     Context outer = Context.ROOT.attach();
     long sentNanos = System.nanoTime();
     try {
-      ClientCall<Q, A> attempt = connection.channel.newCall(call.method, options);
+      ClientCall<Q, A> attempt = connection.channel.newCall(call.rpc.method, options);
+      List<A> replies = new ArrayList<>(call.rpc.requests.size());
       Metadata copy = new Metadata();
       copy.merge(call.headers);
       attempt.start(
@@ -284,7 +303,10 @@ public final class PeerChannels implements AutoCloseable {
             public void onMessage(A reply) {
               connection.transport = call.departure.transport;
               connection.answeredNanos = System.nanoTime();
-              call.result.complete(reply);
+              replies.add(reply);
+              if (replies.size() == call.rpc.requests.size()) {
+                call.result.complete(call.rpc.result.apply(List.copyOf(replies)));
+              }
             }
 
             @Override
@@ -296,8 +318,8 @@ public final class PeerChannels implements AutoCloseable {
             }
           },
           copy);
-      attempt.request(2);
-      attempt.sendMessage(call.request);
+      attempt.request(call.rpc.requests.size() + 1);
+      call.rpc.requests.forEach(attempt::sendMessage);
       attempt.halfClose();
       var _ =
           call.result.whenComplete((_, _) -> {
@@ -323,7 +345,7 @@ public final class PeerChannels implements AutoCloseable {
   /// Drops the connection of a request without an answer. But opening a connection to a distant
   /// node can take most of the time, so one that was not ready before is kept after a timeout.
   private void failed(
-      Call<?, ?> call,
+      Call<?, ?, ?> call,
       StatusRuntimeException failure,
       Kept connection,
       boolean mayReconnect,

@@ -56,6 +56,9 @@ public final class StoreService {
   /// A result of this size needs no memory beyond that of its request.
   private static final int SHORT_LIST_BYTES_MAX = 1 << 10;
 
+  /// A reply with up to so many operations or keys is not worth a switch to another thread.
+  private static final int FEW_PARTS_MAX = 8;
+
   private final Node node;
   private final ReplicatedStore store;
   private final Admission admission;
@@ -242,6 +245,7 @@ public final class StoreService {
     if (keys == null) {
       return execute(caller, request, type);
     }
+    node.localReaders().noteRead();
     return observed(
         caller,
         request,
@@ -340,7 +344,8 @@ public final class StoreService {
   private <R extends Result> CompletableFuture<R> write(
       Caller caller, Request request, byte[] command, Class<R> type) {
     BiConsumer<Reply, CompletableFuture<R>> applied =
-        (reply, result) -> executorFor(request).execute(() -> finish(request, reply, type, result));
+        (reply, result) ->
+            executorFor(request, reply).execute(() -> finish(request, reply, type, result));
     return leader.write(
         caller,
         (timeout, result, failed) -> {
@@ -380,6 +385,25 @@ public final class StoreService {
     } catch (ClassCastException | IllegalArgumentException otherRequest) {
       result.completeExceptionally(new RequestException(EtcdError.WRITE_ID_USED));
     }
+  }
+
+  /// The reply to a write is made at once if it has few parts.
+  private Executor executorFor(Request request, Reply reply) {
+    return reply.typed() instanceof Result result && hasFewParts(result)
+        ? briefly
+        : executorFor(request);
+  }
+
+  private static boolean hasFewParts(Result result) {
+    return switch (result) {
+      case Result.Range range -> range.pairs().size() <= FEW_PARTS_MAX;
+      case Result.DeleteRange delete -> delete.previous().size() <= FEW_PARTS_MAX;
+      case Result.Txn txn ->
+          txn.results().size() <= FEW_PARTS_MAX
+              && txn.results().stream()
+                  .allMatch(it -> !(it instanceof Result.Txn) && hasFewParts(it));
+      default -> true;
+    };
   }
 
   /// The reply to a request for the newest value of one key is made in constant time.

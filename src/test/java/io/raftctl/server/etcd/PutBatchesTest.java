@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Many puts at once, which a follower passes on to its leader.
 class PutBatchesTest {
   /// More than fit into two batches.
-  private static final int PUTS = 2 * PutBatches.PUTS_MAX + 1;
+  private static final int PUTS = 2 * Batches.REQUESTS_MAX + 1;
 
   private static PutRequest put(int number) {
     return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + number)).build();
@@ -174,7 +174,7 @@ class PutBatchesTest {
     List<List<PutRequest>> batches =
         List.of(
             List.of(),
-            Collections.nCopies(PutBatches.PUTS_MAX + 1, put(1)),
+            Collections.nCopies(Batches.REQUESTS_MAX + 1, put(1)),
             List.of(put(1).toBuilder().setPrevKv(true).build()));
     try (OneNode leader = new OneNode()) {
       for (List<PutRequest> puts : batches) {

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PasswordChecksTest {
-  /// A slow machine only makes the time longer.
+  /// The next check begins after five pauses at least, because at most three other threads still
+  /// wait for theirs. A slow machine only makes the time longer.
   @Test
   void wrongPasswordsDelayTheNextCheck() {
     PasswordChecks checks = new PasswordChecks();
@@ -20,7 +21,7 @@ class PasswordChecksTest {
     assertThat(checks.matches(hash, "right").join()).isTrue();
 
     long start = System.nanoTime();
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 8; i++) {
       var _ = checks.matches(UserTable.User.NO_PASSWORD, "wrong" + i);
     }
     assertThat(checks.matches(hash, "right").join()).isTrue();

@@ -84,7 +84,8 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
   }
 
   @Override
-  public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
+  public CompletableFuture<LeaseService.State> renew(
+      Forwarding to, long lease, boolean mayRenewAll) {
     return send(to, (at, caller) -> at.store().leases().renew(caller, lease));
   }
 

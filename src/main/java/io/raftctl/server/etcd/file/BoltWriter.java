@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a file in [BoltFormat] to a stream. It keeps one page of each level of a tree in memory.
 ///
 /// The first pages name the last one. So the buckets are produced twice: to count, and to write.
+/// The count needs only the lengths of the values.
 @SuppressWarnings("ByteBufferBackingArray") // Each buffer has an array of its own.
 final class BoltWriter {
   private static final int PAGE_BYTES = 4096;
@@ -29,10 +31,19 @@ final class BoltWriter {
     void addTo(Tree tree) throws IOException;
   }
 
+  /// Writes the value of a row into its page.
+  @FunctionalInterface
+  interface Value {
+    void writeTo(byte[] page, int offset) throws IOException;
+  }
+
   private final SortedMap<String, Bucket> buckets;
   private final long root;
   private final long pages;
-  private OutputStream target = OutputStream.nullOutputStream();
+
+  /// Null during the count.
+  private @Nullable OutputStream target;
+
   private long nextPage = FIRST_PAGE;
 
   /// Counts the pages.
@@ -80,12 +91,12 @@ final class BoltWriter {
     return page;
   }
 
-  /// @param value empty in a branch
+  /// @param value null in a branch
   /// @param page 0 in a leaf
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  private record Element(byte[] key, byte[] value, long page) {
+  private record Element(byte[] key, int valueLength, @Nullable Value value, long page) {
     int bytes() {
-      return ELEMENT + key.length + value.length;
+      return ELEMENT + key.length + valueLength;
     }
   }
 
@@ -107,7 +118,14 @@ final class BoltWriter {
     }
 
     void add(byte[] key, byte[] value) throws IOException {
-      add(0, new Element(key, value, 0));
+      add(
+          key,
+          value.length,
+          (page, offset) -> System.arraycopy(value, 0, page, offset, value.length));
+    }
+
+    void add(byte[] key, int length, Value value) throws IOException {
+      add(0, new Element(key, length, value, 0));
     }
 
     private void add(int height, Element element) throws IOException {
@@ -139,27 +157,38 @@ final class BoltWriter {
     private Element write(int height, int count) throws IOException {
       Level level = levels.get(height);
       List<Element> elements = level.elements.subList(0, count);
-      int bytes = elements.stream().mapToInt(Element::bytes).sum();
-      Element parent =
-          new Element(count == 0 ? new byte[0] : elements.getFirst().key, new byte[0], nextPage);
-      ByteBuffer page =
-          page(height == 0 ? BoltFormat.LEAF : BoltFormat.BRANCH, count, PAGE_HEAD + bytes);
-      int data = PAGE_HEAD + count * ELEMENT;
+      int bytes = 0;
       for (Element element : elements) {
-        int position = data - page.position();
-        if (height == 0) {
-          page.putInt(holdsBuckets ? 1 : 0).putInt(position);
-          page.putInt(element.key.length).putInt(element.value.length);
-        } else {
-          page.putInt(position).putInt(element.key.length).putLong(element.page);
-        }
-        page.put(data, element.key).put(data + element.key.length, element.value);
-        data += element.key.length + element.value.length;
+        bytes += element.bytes();
       }
-      target.write(page.array());
+      Element parent =
+          new Element(count == 0 ? new byte[0] : elements.getFirst().key, 0, null, nextPage);
+      if (target == null) {
+        nextPage += Math.ceilDiv(PAGE_HEAD + bytes, PAGE_BYTES);
+      } else {
+        target.write(encode(height == 0 ? BoltFormat.LEAF : BoltFormat.BRANCH, elements, bytes));
+      }
       elements.clear();
       level.bytes -= bytes;
       return parent;
+    }
+
+    private byte[] encode(short kind, List<Element> elements, int bytes) throws IOException {
+      ByteBuffer page = page(kind, elements.size(), PAGE_HEAD + bytes);
+      int data = PAGE_HEAD + elements.size() * ELEMENT;
+      for (Element element : elements) {
+        int position = data - page.position();
+        page.put(data, element.key);
+        if (element.value == null) {
+          page.putInt(position).putInt(element.key.length).putLong(element.page);
+        } else {
+          page.putInt(holdsBuckets ? 1 : 0).putInt(position);
+          page.putInt(element.key.length).putInt(element.valueLength);
+          element.value.writeTo(page.array(), data + element.key.length);
+        }
+        data += element.key.length + element.valueLength;
+      }
+      return page.array();
     }
   }
 }

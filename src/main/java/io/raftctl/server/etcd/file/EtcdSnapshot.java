@@ -1,14 +1,15 @@
 package io.raftctl.server.etcd.file;
 
-import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.raftctl.proto.etcd.StoredLease;
 import io.raftctl.security.Tokens;
+import io.raftctl.server.etcd.ShortPair;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
@@ -131,17 +132,11 @@ public final class EtcdSnapshot {
 
   private static void add(KeyValue pair, long number, BoltWriter.Tree tree) throws IOException {
     byte[] key = revision(pair.modRevision(), number);
-    var row = io.raftctl.proto.etcd.KeyValue.newBuilder().setKey(unsafeWrap(pair.key().shared()));
-    if (pair.isDeletion()) {
-      key = Bytes.wrap(key).with('t').shared();
-    } else {
-      row.setValue(unsafeWrap(pair.value().shared()))
-          .setCreateRevision(pair.createRevision())
-          .setModRevision(pair.modRevision())
-          .setVersion(pair.version())
-          .setLease(pair.lease());
-    }
-    tree.add(key, row.build().toByteArray());
+    ShortPair row = new ShortPair(pair.isDeletion() ? KeyValue.deleted(pair.key(), 0) : pair);
+    tree.add(
+        pair.isDeletion() ? Bytes.wrap(key).with('t').shared() : key,
+        row.length(),
+        (page, offset) -> row.writeTo(CodedOutputStream.newInstance(page, offset, row.length())));
   }
 
   private static byte[] revision(long revision, long number) {

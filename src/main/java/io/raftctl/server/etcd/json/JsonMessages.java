@@ -147,15 +147,20 @@ public final class JsonMessages {
       return;
     }
     text.append("\"" + field.getName() + (field.isRepeated() ? "\":[" : "\":"));
+    StringBuilder piece = new StringBuilder();
     String separator = "";
     for (Object element : field.isRepeated() ? (List<?>) value : List.of(value)) {
-      text.append(separator);
+      piece.append(separator);
+      if (piece.length() > SHORT_BYTES_MAX || !(element instanceof ShortMessage)) {
+        text.append(piece);
+        piece.setLength(0);
+      }
       switch (element) {
         case ByteString bytes -> {
           printBase64(bytes.newInput(), text.append('"'));
           text.append('"');
         }
-        case ShortMessage message -> print(message.toMessage(), text);
+        case ShortMessage message -> message.printJson(piece);
         case LargeValue large -> {
           printBase64(large.open(), text.append('"'));
           text.append('"');
@@ -164,7 +169,7 @@ public final class JsonMessages {
       }
       separator = ",";
     }
-    text.append(field.isRepeated() ? "]" : "");
+    text.append(piece.append(field.isRepeated() ? "]" : ""));
   }
 
   /// Prints the remaining bytes in Base64, piece by piece.

@@ -92,7 +92,7 @@ public final class LeaseService {
               },
               failed);
         },
-        to -> link.renew(to, id));
+        to -> link.renew(to, id, to.caller().permissions().writable().isAll()));
   }
 
   /// @param lease null if it has ended or was never granted

@@ -21,7 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one request and one reply that reaches its service without the server of gRPC. That
-/// server costs more than a put itself.
+/// server costs more than a put itself. Together with [PeerWriter], it gives about a sixth more
+/// puts per second with 256 clients.
 ///
 /// Only the usual case is served here: the whole request is in one frame, and is not compressed.
 /// gRPC gets all other calls, so it still reports the violations of its protocol. The thread that
