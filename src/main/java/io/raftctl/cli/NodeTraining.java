@@ -9,6 +9,7 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.benchmark.Load;
 import io.raftctl.lab.benchmark.LoadRun;
+import io.raftctl.lab.benchmark.TypicalCalls;
 import io.raftctl.lab.cluster.directory.NodeTimes;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.raft.NodeId;
@@ -42,6 +43,9 @@ final class NodeTraining {
   /// With fewer requests of a protocol, the JVM would not recognize much of the code that nodes use
   /// most. More requests take longer and improve little.
   private static final int REQUESTS = 20_000;
+
+  /// This gives 400 rounds. The JVM compiles a method after 200 calls.
+  private static final int REQUESTS_PER_TYPICAL_ROUND = 50;
 
   private static final int VALUE_BYTES = 256;
   private static final int LARGE_VALUE_BYTES = 2048;
@@ -82,6 +86,8 @@ final class NodeTraining {
         TypicalCommands.run(TypicalCommands.quiet(endpoint, data));
         Endpoints both = Endpoints.parse(endpoint + "," + second.network().listen(), "training");
         putUnderLoad(both, false, 0, VALUE_BYTES, requestsForBlocks);
+        int rounds = Math.ceilDiv(requests, REQUESTS_PER_TYPICAL_ROUND) + 1;
+        TypicalCalls.run(both.all(), ClientCredentials.NONE, rounds, Deadline.after(LOAD_TIME_MAX));
         putUnderLoad(both, true, 0, VALUE_BYTES, requests);
         putUnderLoad(
             both.with(ClientCredentials.of(identity)),

@@ -35,6 +35,7 @@ final class TypicalCommands {
           List.of("del", "k"),
           List.of("get", "n", "--take"),
           List.of("keys"),
+          List.of("export"),
           List.of("submit", "put", "k", "two words"),
           List.of("submit", "no such command"),
           List.of("put", "k", "-"),

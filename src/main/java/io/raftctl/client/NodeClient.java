@@ -17,12 +17,16 @@ import io.raftctl.api.Problem;
 import io.raftctl.api.status.Members;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.security.ClientCredentials;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Sends single requests to one node (docs/use/http.md), and translates their errors. It repeats
@@ -183,6 +187,21 @@ public final class NodeClient {
 
   /// Sends a request that may safely arrive twice.
   public <T> T read(String path, JsonObject request, Parser<T> parser) {
+    return parse(answerToRead(path, request), parser);
+  }
+
+  /// The same for a parser that reads the text itself, and returns null if it is no valid answer.
+  public <T> T readText(String path, JsonObject request, Function<Reader, @Nullable T> parser) {
+    Answered answer = answerToRead(path, request);
+    Reader text = new InputStreamReader(new ByteArrayInputStream(answer.body()), UTF_8);
+    T value = answer.status() == 200 ? parser.apply(text) : null;
+    if (value == null) {
+      throw refusal(answer);
+    }
+    return value;
+  }
+
+  private Answered answerToRead(String path, JsonObject request) {
     Exchange exchange = new Exchange(address, credentials, path, bytes(request), end).start();
     Exchange.Result result = exchange.await(deadline.remaining());
     if (exchange.isCutShort()) {
@@ -193,7 +212,7 @@ public final class NodeClient {
     if (exchange.isTooLarge() && result instanceof Failed(Problem problem)) {
       throw new ClusterException(ErrorCode.TOO_LARGE, problem.message(), "");
     }
-    return parse(answer(result, false), parser);
+    return answer(result, false);
   }
 
   /// Sends a request that changes something. Without an answer, it may have been accepted.

@@ -52,7 +52,7 @@ public final class CommandText {
 
   /// Quotes a word for a command if necessary.
   public static String quote(String word) {
-    if (!word.isEmpty() && word.chars().allMatch(c -> c > ' ' && c != '"' && c != 0x7f)) {
+    if (!needsQuotes(word)) {
       return word;
     }
     StringBuilder quoted = new StringBuilder("\"");
@@ -68,6 +68,16 @@ public final class CommandText {
       }
     }
     return quoted.append('"').toString();
+  }
+
+  private static boolean needsQuotes(String word) {
+    for (int i = 0; i < word.length(); i++) {
+      char c = word.charAt(i);
+      if (c <= ' ' || c == '"' || c == 0x7f) {
+        return true;
+      }
+    }
+    return word.isEmpty();
   }
 
   /// A key or a value as a word. If it is not UTF-8, it stands in quotes with escapes such as

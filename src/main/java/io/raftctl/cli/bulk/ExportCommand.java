@@ -21,6 +21,7 @@ import java.io.InputStreamReader;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -28,8 +29,12 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 public final class ExportCommand extends Subcommand {
   private static final int KEYS_PER_FLUSH = 1024;
 
-  /// They differ between clusters with equal keys, and would clutter a diff.
-  private static final List<String> OMITTED = List.of("revision", "createRevision", "version");
+  /// The revisions and the version differ between clusters with equal keys, and would clutter a
+  /// diff. No key or value contains this text, because their quotes are escaped.
+  private static final String FIRST_OMITTED = ",\"revision\":";
+
+  private static final String LEASE = ",\"lease\":";
+  private static final String BROKEN_OFF = "the node's reply has broken off";
 
   private final PositionalParamSpec prefix =
       syntax.parameter(
@@ -75,7 +80,7 @@ public final class ExportCommand extends Subcommand {
     if (Options.isSet(env)) {
       return printVariables(start, store, report);
     }
-    if (read(start, store, report::line, report) == 0) {
+    if (read(start, store, line -> print(line, report), report) == 0) {
       report.warn(WarningCode.EMPTY, "no key starts with '" + start + "'");
     }
     return ExitCode.DONE;
@@ -84,9 +89,10 @@ public final class ExportCommand extends Subcommand {
   /// If the prefix is the name of a tree, it stands for that tree alone.
   private ExitCode printVariables(String start, StoreClient store, Report report) {
     ShellVariables variables = new ShellVariables(start, Options.all(allowed));
-    long count = variables.endsInName() ? read(start + "/", store, variables::add, report) : 0;
+    Consumer<String> add = line -> variables.add(parse(line));
+    long count = variables.endsInName() ? read(start + "/", store, add, report) : 0;
     if (count == 0) {
-      var _ = read(start, store, variables::add, report);
+      var _ = read(start, store, add, report);
     }
     if (variables.isEmpty()) {
       // A script would otherwise replace its configuration by an empty one.
@@ -100,34 +106,49 @@ public final class ExportCommand extends Subcommand {
   }
 
   /// @return the number of keys
-  private static long read(
-      String start, StoreClient store, Consumer<JsonObject> each, Report report) {
+  private static long read(String start, StoreClient store, Consumer<String> each, Report report) {
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(store.lines(start), UTF_8), 1 << 16)) {
       long count = 0;
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject pair = parse(line);
-        if (isOfLock(pair)) {
+        if (hasLease(line) && isOfLock(parse(line))) {
           continue;
         }
-        each.accept(pair);
+        each.accept(line);
         if (++count % KEYS_PER_FLUSH == 0 && report.console().isClosed()) {
           break;
         }
       }
       return count;
     } catch (IOException e) {
-      throw ClusterException.unavailable(
-          "the export is incomplete: " + e.getMessage(), "run it again");
+      throw incomplete(e.getMessage());
     }
   }
 
-  private static JsonObject parse(String line) throws IOException {
+  private static ClusterException incomplete(@Nullable String reason) {
+    return ClusterException.unavailable("the export is incomplete: " + reason, "run it again");
+  }
+
+  /// Prints a line without the fields from [#FIRST_OMITTED] up to the lease. It is not parsed,
+  /// because that would take most of the time.
+  private static void print(String line, Report report) {
+    int omitted = line.lastIndexOf(FIRST_OMITTED);
+    if (omitted < 0 || !line.endsWith("}")) {
+      throw incomplete(BROKEN_OFF);
+    }
+    int lease = line.indexOf(LEASE, omitted);
+    report.line(line.substring(0, omitted).concat(lease < 0 ? "}" : line.substring(lease)));
+  }
+
+  private static boolean hasLease(String line) {
+    return line.contains(LEASE);
+  }
+
+  private static JsonObject parse(String line) {
     JsonObject pair = Json.object(line);
     if (pair == null) {
-      throw new IOException("the node's reply has broken off");
+      throw incomplete(BROKEN_OFF);
     }
-    OMITTED.forEach(pair::remove);
     return pair;
   }
 

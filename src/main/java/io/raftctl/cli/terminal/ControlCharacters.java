@@ -9,7 +9,7 @@ public final class ControlCharacters {
 
   public static boolean occurIn(String text) {
     for (int at = 0; at < text.length(); at++) {
-      if (isAt(at, text)) {
+      if (Character.isISOControl(text.charAt(at)) && isAt(at, text)) {
         return true;
       }
     }

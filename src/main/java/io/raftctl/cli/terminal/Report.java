@@ -38,7 +38,8 @@ public final class Report {
   /// A line of data. A terminal gets its control characters as escapes, and a pipe the exact text.
   public void line(String text) {
     boolean isUnsafe = ControlCharacters.occurIn(text) && console.printsToTerminal();
-    console.out().append(isUnsafe ? ControlCharacters.escaped(text) : text).append('\n');
+    String line = (isUnsafe ? ControlCharacters.escaped(text) : text).concat("\n");
+    console.out().writeBytes(line.getBytes(console.out().charset()));
   }
 
   /// An object of data, on a line of its own.

@@ -5,7 +5,6 @@ import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
-import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.util.Base64;
 import java.util.List;
@@ -30,27 +29,8 @@ final class Gateway {
     return json;
   }
 
-  static StoreClient.Pairs pairs(JsonObject reply) {
-    List<KeyValue> pairs = objects(reply, "kvs").map(Gateway::pair).toList();
-    return new StoreClient.Pairs(revision(reply), pairs, reply.getBoolean("more"));
-  }
-
-  static List<KeyValue> events(JsonObject reply) {
-    return objects(reply, "events").map(it -> pair(it.getObject("kv", new JsonObject()))).toList();
-  }
-
   static Stream<JsonObject> objects(JsonObject json, String field) {
     return Stream.ofNullable(Json.objects(json, field)).flatMap(List::stream);
-  }
-
-  private static KeyValue pair(JsonObject json) {
-    return KeyValue.of(
-        bytes(json.getString("key", "")),
-        bytes(json.getString("value", "")),
-        number(json, "create_revision"),
-        number(json, "mod_revision"),
-        number(json, "version"),
-        number(json, "lease"));
   }
 
   static Bytes bytes(String base64) {

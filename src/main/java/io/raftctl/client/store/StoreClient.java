@@ -112,8 +112,7 @@ public final class StoreClient {
   /// Like [#range], but also returns the newest revision.
   public Pairs read(Request.Range range, boolean stale) {
     Reads reads = new Reads(cluster.series(), stale);
-    return new LongRead(range, part -> Gateway.pairs(reads.read(RANGE, Gateway.json(part, stale))))
-        .run();
+    return new LongRead(range, reads::range).run();
   }
 
   /// The exact value of a key; null if it does not exist, or if the cluster has no store.
@@ -145,8 +144,7 @@ public final class StoreClient {
   /// Null if the cluster has no store.
   private @Nullable List<KeyValue> pairsOfStore(Request.Range range, boolean stale) {
     try {
-      return Gateway.pairs(new Reads(cluster, stale).send(RANGE, Gateway.json(range, stale)))
-          .pairs();
+      return new Reads(cluster, stale).range(range).pairs();
     } catch (ClusterException e) {
       if (e.is(ErrorCode.NOT_FOUND)) {
         return null;
@@ -213,25 +211,32 @@ public final class StoreClient {
       this.stale = stale;
     }
 
-    /// Like [#send], but remembers that the store has revisions.
     JsonObject read(String route, JsonObject request) {
-      JsonObject reply = send(route, request);
+      // A failure after the first blank of a slow answer has the status 200.
+      JsonObject reply =
+          send(node -> node.read(route, request, json -> json.has("code") ? null : json));
       hasRevisions |= Gateway.revision(reply) > 0;
       return reply;
     }
 
+    Pairs range(Request.Range range) {
+      PairsReply reply =
+          send(node -> node.readText(RANGE, Gateway.json(range, stale), PairsReply::parse));
+      hasRevisions |= reply.revision() > 0;
+      return new Pairs(reply.revision(), reply.pairs(), reply.hasMore());
+    }
+
     /// @throws ClusterException with [ErrorCode#NOT_FOUND] if the cluster has no store
-    JsonObject send(String route, JsonObject request) {
-      Function<NodeClient, JsonObject> call = asked -> send(asked, route, request);
+    private <T> T send(Function<NodeClient, T> request) {
+      Function<NodeClient, T> call = asked -> send(asked, request);
       return stale
           ? client.callAnyNode(deadline, call)
           : client.callLeader(Retries.Kind.READ, deadline, call);
     }
 
-    private static JsonObject send(NodeClient node, String route, JsonObject request) {
+    private static <T> T send(NodeClient node, Function<NodeClient, T> request) {
       try {
-        // A failure after the first blank of a slow answer has the status 200.
-        return node.read(route, request, json -> json.has("code") ? null : json);
+        return request.apply(node);
       } catch (ClusterException e) {
         throw !e.is(ErrorCode.NOT_FOUND)
             ? e

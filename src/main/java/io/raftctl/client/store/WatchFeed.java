@@ -25,6 +25,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Map;
@@ -90,23 +91,22 @@ public final class WatchFeed implements AutoCloseable {
     try {
       while (true) {
         current = current == null ? open(node) : current;
-        JsonObject reply = reply(current);
-        long revision = reply == null ? 0 : Gateway.revision(reply);
-        long oldest = reply == null ? 0 : Gateway.number(reply, "compact_revision");
+        PairsReply reply = reply(current);
+        long revision = reply == null ? 0 : reply.revision();
+        long oldest = reply == null ? 0 : reply.compactRevision();
         Step step =
             reply == null
                 ? cursor.silent()
                 : oldest > 0
                     ? cursor.compacted(oldest)
-                    : reply.getBoolean("created")
+                    : reply.isCreated()
                         ? cursor.created(revision, System.nanoTime())
                         : cursor.progressed(revision, System.nanoTime());
         switch (step) {
           case READ -> {}
           case REPORT, REPORT_AND_REPLACE -> {
             keep(step == Step.REPORT ? current : null, step == Step.REPORT ? null : current);
-            return Optional.of(
-                new Changes(Gateway.events(Objects.requireNonNull(reply)), revision));
+            return Optional.of(new Changes(Objects.requireNonNull(reply).pairs(), revision));
           }
           case REPLACE, RESTART -> {
             keep(null, step == Step.REPLACE ? current : null);
@@ -147,7 +147,7 @@ public final class WatchFeed implements AutoCloseable {
   }
 
   /// The next reply; null if the node is silent.
-  private @Nullable JsonObject reply(BufferedReader replies) {
+  private @Nullable PairsReply reply(BufferedReader replies) {
     String line;
     try {
       line = InterruptibleRead.run(replies::readLine);
@@ -156,15 +156,15 @@ public final class WatchFeed implements AutoCloseable {
     } catch (IOException e) {
       throw ClusterException.unavailable(String.valueOf(e.getMessage()), "");
     }
-    JsonObject json = line == null ? null : Json.object(line);
-    JsonObject reply = json == null ? null : json.getObject("result");
+    PairsReply reply = line == null ? null : PairsReply.parse(new StringReader(line));
     if (reply == null) {
+      JsonObject json = line == null ? null : Json.object(line);
       Problem error = json == null ? null : EtcdRefusal.of(json);
       String reason = line == null ? "the node has ended it" : "the node sent an unexpected reply";
       throw new ClusterException(error != null ? error : Problem.unavailable(reason, ""));
     }
-    if (reply.getBoolean("canceled") && Gateway.number(reply, "compact_revision") == 0) {
-      String reason = reply.getString("cancel_reason", "the watch was refused");
+    String reason = reply.refusal();
+    if (reason != null) {
       Problem refusal = EtcdRefusal.denied(reason);
       boolean mayRepeat =
           refusal.etcdError() == EtcdError.INVALID_LOGIN
