@@ -64,3 +64,36 @@ start_members() {
 }
 
 bench() { raftctl bench -o json "$@"; }
+
+millis() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
+
+# lock_handoffs PREFIX: four clients take one lock in turn. It prints the milliseconds of a handoff.
+lock_handoffs() {
+  local url=127.0.0.1:${1}01/v3 turns=250 clients=() lease key begin client
+  for client in 1 2 3 4; do
+    lease=$(curl -fs -d '{"TTL":600}' "$url/lease/grant" | jq -r .ID)
+    key=$(printf 'lock/%x' "$lease" | base64)
+    for _ in $(seq $turns); do
+      printf 'next\nfail\nurl=%s\ndata=%s\n' \
+        "$url/lock/lock" '{"name":"bG9jaw==","lease":"'"$lease"'"}' "$url/lock/unlock" '{"key":"'"$key"'"}'
+    done | tail -n +2 >"lock-$client.txt"
+  done
+  begin=$(millis)
+  for client in 1 2 3 4; do
+    curl -s --fail-early -K "lock-$client.txt" >/dev/null &
+    clients+=($!)
+  done
+  for client in "${clients[@]}"; do wait "$client"; done
+  jq -n "$(($(millis) - begin)) / (4 * $turns)"
+}
+
+# backup PREFIX: prints the milliseconds of a backup. It compacts first, so that only the keys count.
+backup() {
+  local member=(etcdctl --endpoints "127.0.0.1:${1}01" --command-timeout 5m) begin
+  "${member[@]}" compact --physical "$("${member[@]}" put ready 1 -w json | jq .header.revision)" >/dev/null
+  "${member[@]}" defrag >/dev/null
+  begin=$(millis)
+  "${member[@]}" snapshot save backup.db >backup.log 2>&1 || { cat backup.log >&2 && exit 1; }
+  echo $(($(millis) - begin))
+  rm backup.db
+}

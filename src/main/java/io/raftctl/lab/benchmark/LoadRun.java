@@ -70,7 +70,8 @@ public final class LoadRun {
     }
   }
 
-  /// The first connection goes to the leader, and the others to all nodes in turn.
+  /// The first connection goes to the leader, and the others to all nodes in turn. That of the
+  /// watchers is the last one.
   private LoadResult runAsEtcd(Endpoints endpoints, Duration timeout) throws InterruptedException {
     List<Address> nodes = leaderFirst(endpoints, timeout);
     List<EtcdConnection> all = new ArrayList<>();
@@ -82,7 +83,8 @@ public final class LoadRun {
       List<Connection> connections = List.copyOf(all);
       writeOnce(connections.getFirst());
       if (load.watchers() > 0) {
-        all.add(new EtcdConnection(nodes.getFirst(), endpoints.credentials(), load, timeout));
+        Address node = nodes.get(all.size() % nodes.size());
+        all.add(new EtcdConnection(node, endpoints.credentials(), load, timeout));
         new Watchers(all.getLast(), progress, events).create(load.watchers(), timeout);
       }
       return over(connections, Thread::sleep);
