@@ -402,6 +402,26 @@ class NodeServerTest {
     }
   }
 
+  /// The transfer gets no outcome here, so a leader that waited for one would never stop.
+  @Test
+  void leaderThatReachesNoMajorityStopsWithoutASuccessor() throws Exception {
+    Address nobody = new Address("127.0.0.1", FreePorts.choose());
+    try (TestServer one = new TestServer(TestServer.settings("1", Map.of("2", nobody)))) {
+      Await.until(
+          "node 2 is reported as unreachable",
+          () -> one.log.stream().anyMatch(line -> line.contains("node 2 at " + nobody)));
+      one.node.hold();
+      CompletableFuture<Void> stopped = CompletableFuture.runAsync(one.server::close);
+      try {
+        assertThat(stopped).succeedsWithin(Duration.ofSeconds(30));
+      } finally {
+        if (!stopped.isDone()) {
+          one.node.release(new Answer.Indeterminate("the test has failed"));
+        }
+      }
+    }
+  }
+
   /// The vote for the next leader is a write, so the disk may fail during the transfer. The
   /// transfer then has no outcome.
   @Test

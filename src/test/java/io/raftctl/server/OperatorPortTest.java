@@ -143,19 +143,20 @@ class OperatorPortTest {
 
   @Test
   void readinessEndsBeforeTheLeaderHasHandedOver() throws Exception {
-    server =
-        new TestServer(
-            TestServer.settings("1", Map.of("2", new Address("127.0.0.1", FreePorts.choose()))));
-    server.node.hold();
-    CompletableFuture<Void> stopped =
-        CompletableFuture.runAsync(server.server::close, Thread::startVirtualThread);
+    Address nobody = new Address("127.0.0.1", FreePorts.choose());
+    try (TestServer peer = new TestServer(TestServer.settings("2", Map.of("1", nobody)))) {
+      server = new TestServer(TestServer.settings("1", Map.of("2", peer.address())));
+      server.node.hold();
+      CompletableFuture<Void> stopped =
+          CompletableFuture.runAsync(server.server::close, Thread::startVirtualThread);
 
-    Await.until("the node hands over", () -> server.node.held() == 1);
+      Await.until("the node hands over", () -> server.node.held() == 1);
 
-    assertThat(server.operator("/readyz").body()).isEqualTo("this node is stopping\n");
-    assertThat(server.operator("/livez").statusCode()).isEqualTo(200);
-    server.node.release(new Answer.Unavailable("no target"));
-    stopped.join();
+      assertThat(server.operator("/readyz").body()).isEqualTo("this node is stopping\n");
+      assertThat(server.operator("/livez").statusCode()).isEqualTo(200);
+      server.node.release(new Answer.Unavailable("no target"));
+      stopped.join();
+    }
   }
 
   @Test
