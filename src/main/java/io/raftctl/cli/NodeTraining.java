@@ -44,7 +44,7 @@ final class NodeTraining {
   /// most. More requests take longer and improve little.
   private static final int REQUESTS = 20_000;
 
-  /// This gives 400 rounds. The JVM compiles a method after 200 calls.
+  /// With [#REQUESTS], [TypicalCalls] runs 400 rounds. The JVM compiles a method after 200 calls.
   private static final int REQUESTS_PER_TYPICAL_ROUND = 50;
 
   private static final int VALUE_BYTES = 256;

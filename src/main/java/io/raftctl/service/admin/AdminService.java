@@ -37,11 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// Shows the cluster and its log, moves the leadership, and cuts links. A blocked node still
 /// answers, because only its links to peers are cut. Any thread may call.
 public final class AdminService {
-  private static final Duration ROOM_AGE_MAX = Duration.ofMillis(200);
-
-  private record RoomQuestion(NodeId node, long nanos, CompletableFuture<Boolean> isFull) {}
-
-  private volatile @Nullable RoomQuestion lastRoomQuestion;
+  private static final Duration SPACE_CHECK_AGE_MAX = Duration.ofMillis(200);
   private static final Duration APPLIED_PAUSE = Duration.ofMillis(20);
 
   private static final long LOG_POLL_MILLIS = 20;
@@ -50,6 +46,7 @@ public final class AdminService {
   private final Admission admission;
   private final Peers peers;
   private final Background background;
+  private volatile @Nullable SpaceCheck lastSpaceCheck;
 
   public AdminService(LocalMember served, Admission admission, Peers peers, Background background) {
     this.served = served;
@@ -112,18 +109,22 @@ public final class AdminService {
             .toArray(CompletableFuture<?>[]::new));
   }
 
+  private record SpaceCheck(NodeId node, long nanos, CompletableFuture<Boolean> isFull) {}
+
   /// Whether the disk or the memory of a node is full. Frequent calls share one question to a peer,
-  /// so its answer may be as old as [#ROOM_AGE_MAX].
+  /// so its answer may be as old as [#SPACE_CHECK_AGE_MAX].
   public CompletableFuture<Boolean> isFull(NodeId node) {
     if (node.equals(served.id())) {
       NodeStatus.Obstacles own = served.node().status().obstacles();
       return CompletableFuture.completedFuture(own.diskFull() || own.memoryFull());
     }
     long now = served.node().clock().nanos();
-    RoomQuestion last = lastRoomQuestion;
-    if (last == null || !last.node.equals(node) || now - last.nanos > ROOM_AGE_MAX.toNanos()) {
-      last = new RoomQuestion(node, now, peers.status(node).thenApply(it -> isFull(it.report())));
-      lastRoomQuestion = last;
+    SpaceCheck last = lastSpaceCheck;
+    if (last == null
+        || !last.node.equals(node)
+        || now - last.nanos > SPACE_CHECK_AGE_MAX.toNanos()) {
+      last = new SpaceCheck(node, now, peers.status(node).thenApply(it -> isFull(it.report())));
+      lastSpaceCheck = last;
     }
     return last.isFull;
   }

@@ -81,7 +81,7 @@ class HistorySealingTest {
     return all;
   }
 
-  /// What the running total of a history must be.
+  /// Adds up the heap size of all parts, to check the running total of a history.
   private static long heapBytesOfParts(KeyHistory history) {
     return history.open().heapBytes()
         + history.unsealed().values().stream().mapToLong(KeyHistory.Chunk::heapBytes).sum()
