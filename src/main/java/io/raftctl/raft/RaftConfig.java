@@ -56,8 +56,8 @@ public record RaftConfig(
     /// Elections exactly as in Figure 2.
     public static final Features PAPER = new Features(false, false);
 
-    /// Whether followers get the commit index and their read indexes sooner than in the paper. Only
-    /// clusters with all extensions do that, so that the lessons show the messages of the paper.
+    /// Whether commits and reads take fewer or earlier messages than in the paper. Only clusters
+    /// with all extensions do that, so that the lessons show the messages of the paper.
     boolean hasShortcuts() {
       return preVote && checkQuorum;
     }

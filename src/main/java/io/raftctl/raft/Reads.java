@@ -3,6 +3,8 @@ package io.raftctl.raft;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.progress.Progress;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -23,6 +25,9 @@ import java.util.Objects;
 /// A question also shows that its sender was still in this term after its reads had arrived. So if
 /// that follower and the leader are a quorum, as among three voters, the leader needs no round.
 ///
+/// A round for reads goes only to the peers that have confirmed the last round, because the others
+/// would answer in vain. All peers then get the next heartbeat early, in case one of those is down.
+///
 /// With a lease (thesis §6.4.1) the leader skips the round. A node that has answered a heartbeat
 /// supports no other candidate for an election timeout. So for a little less than that, counted
 /// from the **beginning** of a round that a quorum has answered, no other node leads. That relies
@@ -36,6 +41,10 @@ final class Reads {
   /// tolerance for clocks of different speed, and for a follower that wakes late: it may count two
   /// ticks too early.
   private static final int LEASE_PERCENT = 75;
+
+  /// The time that a round without some peers may take beyond a round trip. The first tick may come
+  /// at once.
+  private static final int PARTIAL_ROUND_TICKS = 2;
 
   private final RaftState state;
   private final Election election;
@@ -102,18 +111,33 @@ final class Reads {
   /// Begins a round of heartbeats for the waiting reads. If a round is in progress, they wait for
   /// the next one, which comes with the next heartbeat at the latest. Called once a turn.
   void startRound(Role.Leader leader) {
-    if (knowsCommitted(leader) && leader.roundReads.isEmpty() && !leader.waitingReads.isEmpty()) {
+    if (!knowsCommitted(leader) || !leader.roundReads.isEmpty() || leader.waitingReads.isEmpty()) {
+      return;
+    }
+    if (state.config.features().hasShortcuts() && isQuorumWithLeader(leader.fastestPeers)) {
+      int ticks = state.distances.toMajority(state.members()) + PARTIAL_ROUND_TICKS;
+      leader.heartbeatTicksLeft = Math.min(leader.heartbeatTicksLeft, ticks);
+      sendRound(leader, leader.fastestPeers);
+    } else {
       heartbeat(leader);
     }
   }
 
+  private boolean isQuorumWithLeader(Collection<NodeId> peers) {
+    return state.members().hasQuorum(node -> node.equals(state.id()) || peers.contains(node));
+  }
+
   /// Sends a heartbeat to every peer, which begins a new round.
   void heartbeat(Role.Leader leader) {
-    leader.round++;
     leader.heartbeatTicksLeft = state.config.heartbeatTicks();
     if (leader.transferring != null) {
       leader.transferring.sent = false;
     }
+    sendRound(leader, leader.peers.keySet());
+  }
+
+  private void sendRound(Role.Leader leader, Collection<NodeId> receivers) {
+    leader.round++;
     if (state.clock != null) {
       leader.roundStarts.add(new Role.RoundStart(leader.round, state.clock));
     }
@@ -124,11 +148,13 @@ final class Reads {
       leader.waitingReads.clear();
     }
     for (Map.Entry<NodeId, Progress> peer : leader.peers.entrySet()) {
-      // The peer cannot check the commit index itself, so it must not exceed the entries that both
-      // logs share.
-      long commit = Math.min(state.commitIndex, peer.getValue().matchIndex());
-      state.out.sendNow(heartbeatTo(peer.getKey(), leader.round, commit));
-      peer.getValue().sentCommit(commit);
+      if (receivers.contains(peer.getKey())) {
+        // The peer cannot check the commit index itself, so it must not exceed the entries that
+        // both logs share.
+        long commit = Math.min(state.commitIndex, peer.getValue().matchIndex());
+        state.out.sendNow(heartbeatTo(peer.getKey(), leader.round, commit));
+        peer.getValue().sentCommit(commit);
+      }
     }
     answer(leader); // A cluster of one node needs no answers.
   }
@@ -181,6 +207,7 @@ final class Reads {
 
   private void answer(Role.Leader leader) {
     long answered = state.rules.confirmedRound(state.members(), leader::answeredRound);
+    leader.noteConfirmed(answered);
     while (!leader.roundStarts.isEmpty() && leader.roundStarts.getFirst().round() <= answered) {
       leader.confirmed = leader.roundStarts.removeFirst();
     }
@@ -246,10 +273,7 @@ final class Reads {
   }
 
   private boolean confirmsLeader(Message.RequestReadIndex request) {
-    return request.counts()
-        && state
-            .members()
-            .hasQuorum(node -> node.equals(state.id()) || node.equals(request.from()));
+    return request.counts() && isQuorumWithLeader(List.of(request.from()));
   }
 
   void onReadIndexReply(Message.ReadIndexReply reply) {

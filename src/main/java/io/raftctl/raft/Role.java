@@ -117,6 +117,11 @@ sealed interface Role {
     /// The last heartbeat round begun.
     long round;
 
+    /// The last round that a quorum has answered, and the peers that had answered it by then.
+    private long confirmedRound;
+
+    final List<NodeId> fastestPeers = new ArrayList<>();
+
     /// Reads that wait for a round to begin.
     final Deque<Reader> waitingReads = new ArrayDeque<>();
 
@@ -187,6 +192,16 @@ sealed interface Role {
     long answeredRound(NodeId node) {
       Progress progress = peers.get(node);
       return progress == null ? round : progress.round();
+    }
+
+    /// Notes that a quorum has answered this round.
+    void noteConfirmed(long answered) {
+      if (answered > confirmedRound) {
+        confirmedRound = answered;
+        fastestPeers.clear();
+        fastestPeers.addAll(peers.keySet());
+        fastestPeers.removeIf(peer -> answeredRound(peer) < answered);
+      }
     }
 
     /// The last entry that the peer is known to have synced.

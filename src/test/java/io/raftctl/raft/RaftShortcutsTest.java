@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/// The two ways in which a follower learns of a commit sooner than in the paper.
+/// The ways in which commits and reads take fewer or earlier messages than in the paper.
 class RaftShortcutsTest {
   private final CoreCluster cluster = led(new CoreCluster(Features.DEFAULT, 3));
 
@@ -101,6 +101,52 @@ class RaftShortcutsTest {
       paper.deliverAll();
 
       assertThat(paper.raft(3).commitIndex()).isEqualTo(1);
+    }
+  }
+
+  @Nested
+  class ReadsAtTheLeader {
+    @Test
+    void askOnlyTheFollowerThatAnsweredFirst() {
+      cluster.heartbeat(1);
+      cluster.deliver(to(3));
+      cluster.deliverAll();
+      List<Message> arrived = arrivals(cluster);
+
+      long read = cluster.read(1);
+      cluster.deliverAll();
+
+      assertThat(cluster.node(1).readable).containsKey(read);
+      assertThat(arrived).filteredOn(every(Heartbeat.class)).singleElement().matches(to(3));
+    }
+
+    @Test
+    void askAllFollowersAfterTwoTicksIfThatOneIsDown() {
+      cluster.cut("1 3 | 2");
+      long read = cluster.read(1);
+      cluster.deliverAll();
+      assertThat(cluster.node(1).readable).doesNotContainKey(read);
+
+      cluster.tick(1, 2);
+      cluster.deliverAll();
+      long next = cluster.read(1);
+      cluster.deliverAll();
+
+      assertThat(cluster.node(1).readable).containsKeys(read, next);
+    }
+
+    @Test
+    void doNotKeepHeartbeatsFromTheOtherFollower() {
+      List<Message> arrived = arrivals(cluster);
+
+      for (int tick = 0; tick < 2; tick++) {
+        cluster.read(1);
+        cluster.deliverAll();
+        cluster.tick(1, 1);
+      }
+      cluster.deliverAll();
+
+      assertThat(arrived).filteredOn(to(3)).singleElement().isInstanceOf(Heartbeat.class);
     }
   }
 
