@@ -54,6 +54,10 @@ final class StreamSubmission {
   /// A shorter command counts as so many bytes. So 1024 commands are under way at most.
   private static final int COMMAND_BYTES_MIN = UNDER_WAY_BYTES_MAX / 1024;
 
+  /// At the limit, the next commands wait for this much room, so that they share their messages and
+  /// their fsync.
+  private static final int REFILL_BYTES = UNDER_WAY_BYTES_MAX / 4;
+
   /// The most bytes of memory for outcomes that are not printed yet.
   private static final long UNPRINTED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 2;
 
@@ -157,7 +161,7 @@ final class StreamSubmission {
     }
     int bytes = Math.clamp(command.length, COMMAND_BYTES_MIN, UNDER_WAY_BYTES_MAX);
     awaitMemory();
-    room.acquire(bytes);
+    takeRoom(bytes);
     return submit(
         command,
         new Line(
@@ -166,6 +170,14 @@ final class StreamSubmission {
             CommandText.isPut(command) ? null : command,
             new CompletableFuture<>(),
             null));
+  }
+
+  private void takeRoom(int bytes) throws InterruptedException {
+    if (!room.tryAcquire(bytes)) {
+      int awaited = Math.max(bytes, REFILL_BYTES);
+      room.acquire(awaited);
+      room.release(awaited - bytes);
+    }
   }
 
   private synchronized boolean refuse(long number, Problem problem) {

@@ -86,7 +86,7 @@ public final class ProgramCalls implements MachineCall.Runner {
 
   /// The time by the loop's last turn.
   public synchronized Duration now() {
-    return tickTime.multipliedBy(tick);
+    return Duration.ofNanos(tickTime.toNanos() * tick);
   }
 
   @Override

@@ -287,18 +287,17 @@ final class Program implements AutoCloseable {
   ///
   /// @return whether there was any output
   private boolean read() {
-    boolean wrote = false;
     try {
-      for (int count = fromProgram.available(); count > 0; count = fromProgram.available()) {
+      int count = fromProgram.available();
+      if (count > 0) {
         for (byte next : fromProgram.readNBytes(count)) {
           take(next);
         }
-        wrote = true;
       }
+      return count > 0;
     } catch (IOException e) {
-      // Closed by us.
+      return false; // Closed by us.
     }
-    return wrote;
   }
 
   private void take(byte next) {

@@ -59,6 +59,10 @@ public final class ProcessTree implements AutoCloseable {
   /// The number of processes at the last inspection.
   private int processes;
 
+  /// The only child of the root, if the root was waiting for it at the last inspection; otherwise
+  /// null. The root goes on waiting as long as that child runs, so it needs no inspection.
+  private @Nullable String onlyChild;
+
   /// @param root the ancestor of all processes
   public ProcessTree(long root) {
     this.root = String.valueOf(root);
@@ -66,6 +70,13 @@ public final class ProcessTree implements AutoCloseable {
 
   /// The current activity of all processes together.
   public synchronized Activity activity() {
+    if (CALLS != null
+        && onlyChild != null
+        && inspect(CALLS, onlyChild, true) == Activity.READS
+        && processes == 1) {
+      return Activity.READS;
+    }
+    onlyChild = null;
     return activity(true);
   }
 
@@ -83,21 +94,21 @@ public final class ProcessTree implements AutoCloseable {
     // The output of one process may wake the next process of a pipeline just after the next process
     // was seen asleep. The first inspection proves that the first process is done, the second
     // inspection proves it for the second process, and so on.
-    Activity now = inspect(CALLS, all);
+    Activity now = inspect(CALLS, root, all);
     int rounds = processes - 1; // The shell that started them forwards no data.
     for (int round = 1;
         round < rounds && now != Activity.BUSY && now != Activity.UNKNOWN;
         round++) {
-      now = inspect(CALLS, all);
+      now = inspect(CALLS, root, all);
       rounds = processes - 1;
     }
     return now;
   }
 
-  /// Inspects the threads once.
+  /// Inspects the threads of a process and its descendants once.
   ///
   /// @param all whether the background counts, too
-  private Activity inspect(Calls calls, boolean all) {
+  private Activity inspect(Calls calls, String first, boolean all) {
     processes = 0;
     if (files.size() > FILES_MAX) {
       close(); // A shell may start many short processes.
@@ -105,7 +116,7 @@ public final class ProcessTree implements AutoCloseable {
     String commands = all ? "" : input(root);
     Set<Activity> readers = EnumSet.noneOf(Activity.class); // Of those that could read a command.
     Set<Activity> others = EnumSet.noneOf(Activity.class);
-    Deque<String> left = new ArrayDeque<>(List.of(root));
+    Deque<String> left = new ArrayDeque<>(List.of(first));
     while (!left.isEmpty()) {
       processes++;
       String process = left.removeFirst();
@@ -129,6 +140,9 @@ public final class ProcessTree implements AutoCloseable {
           String listed = read(tasks + thread + "/children");
           List<String> children = listed.isEmpty() ? List.of() : List.of(listed.split(" "));
           boolean waitsForChild = now == null && threads.length == 1 && !input.equals(NO_INPUT);
+          if (all && process.equals(root)) {
+            onlyChild = waitsForChild && children.size() == 1 ? children.getFirst() : null;
+          }
           // A child that is waited for is no background, even if it has no input or is just ending.
           if (!all
               && waitsForChild

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 /// wait while the node is paused, and are dropped when it crashes.
 final class SimulatedThreads {
   private static final int SLOW_VALUES_ONE_IN = 50;
+  private static final long SOON_MICROS = 5_000;
 
   private final SimulatedNode node;
   private final NodeRun run;
@@ -44,7 +45,8 @@ final class SimulatedThreads {
 
   NodeExecutors executors(Runnable inputArrived, Runnable wakeLoop, Runnable wakeApplier) {
     return new NodeExecutors(
-        new NodeExecutors.Wakeups(inputArrived, wakeLoop, wakeApplier, Runnable::run),
+        new NodeExecutors.Wakeups(
+            inputArrived, wakeLoop, wakeApplier, action -> plan(SOON_MICROS, action)),
         new NodeExecutors.ForLog(this::writeLog, action -> planOnDisk(syncMicros, action)),
         new NodeExecutors.ForValues(this::onPageCache, this::onPageCache),
         new NodeExecutors.ForSnapshots(
