@@ -6,6 +6,7 @@ import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.keyspace.KeySpace;
@@ -20,20 +21,25 @@ import java.io.UncheckedIOException;
 /// One call of `Snapshot`: sends the keys of one moment as a snapshot of etcd, as fast as the
 /// client reads. Writes go on meanwhile.
 final class SnapshotCall extends OutputStream {
-  private static final int PIECE_BYTES = 32 << 10;
+  /// Each piece costs a switch between threads. gRPC clients accept 4 MiB by default.
+  private static final int GRPC_PIECE_BYTES = 512 << 10;
+
+  /// In JSON a piece is a line, and many readers limit a line to 64 KiB.
+  private static final int JSON_PIECE_BYTES = 32 << 10;
 
   /// The memory for sorting a key, beside that of the list.
   private static final int KEY_BYTES = 4;
 
   private final Caller caller;
   private final RpcMethod.Sender<SnapshotResponse> client;
-  private final byte[] piece = new byte[PIECE_BYTES];
+  private final byte[] piece;
   private int length;
   private long left;
 
   SnapshotCall(Caller caller, RpcMethod.Sender<SnapshotResponse> client) {
     this.caller = caller;
     this.client = client;
+    this.piece = new byte[caller.api() == ClientApi.HTTP ? JSON_PIECE_BYTES : GRPC_PIECE_BYTES];
   }
 
   /// @return the last reply, which has the hash
@@ -67,12 +73,12 @@ final class SnapshotCall extends OutputStream {
   @Override
   public void write(byte[] bytes, int from, int count) throws IOException {
     for (int done = 0; done < count; ) {
-      int part = Math.min(count - done, PIECE_BYTES - length);
+      int part = Math.min(count - done, piece.length - length);
       System.arraycopy(bytes, from + done, piece, length, part);
       done += part;
       length += part;
       left -= part;
-      if (length == PIECE_BYTES || left == 0) {
+      if (length == piece.length || left == 0) {
         sendPiece();
       }
     }
