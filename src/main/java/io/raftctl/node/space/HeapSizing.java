@@ -24,7 +24,7 @@ public final class HeapSizing {
   private static final long GARBAGE_BYTES_MIN = 16 << 20;
 
   /// Markings are costly, so a busy node may keep the garbage of five seconds, up to this size.
-  private static final long GARBAGE_BYTES_BUSY = 96 << 20;
+  private static final long GARBAGE_BYTES_BUSY = 64 << 20;
 
   private static final int GARBAGE_INTERVALS = 10;
 
@@ -161,7 +161,7 @@ public final class HeapSizing {
   private long wanted(long liveBytes) {
     long garbage =
         Math.max(
-            Math.max(liveBytes / 3, GARBAGE_BYTES_MIN), Math.min(promoted, GARBAGE_BYTES_BUSY));
+            Math.max(liveBytes / 4, GARBAGE_BYTES_MIN), Math.min(promoted, GARBAGE_BYTES_BUSY));
     long oldBytes = liveBytes + garbage;
     return Math.max(oldBytes * 100 / markedPercent, oldBytes + youngBytes);
   }
