@@ -262,7 +262,7 @@ final class Election {
     EntryId last = state.log.last();
     for (NodeId peer : state.otherVoters()) {
       state.out.sendAfterSync(
-          new Message.RequestVote(state.id(), peer, state.term, last, transfer));
+          new Message.RequestVote(state.id(), peer, state.term, last, transfer, state.run));
     }
   }
 
@@ -277,7 +277,8 @@ final class Election {
       state.vote = request.from();
       follower.ticksLeft = state.electionTicks();
       state.out.sendAfterSync(
-          new Message.VoteReply(state.id(), request.from(), state.term, true, incarnation));
+          new Message.VoteReply(
+              state.id(), request.from(), state.term, true, incarnation, request.run()));
     } else {
       state.out.sendNow(new Message.VoteReply(state.id(), request.from(), state.term, false));
       if (state.role instanceof Role.Candidate candidate) {
@@ -298,7 +299,8 @@ final class Election {
   }
 
   void onVoteReply(Message.VoteReply reply) {
-    boolean mine = reply.incarnation() == state.config.incarnation();
+    boolean isForThisRun = reply.run() == state.run || reply.run() == Message.VoteReply.ANY_RUN;
+    boolean mine = isForThisRun && reply.incarnation() == state.config.incarnation();
     if (state.role instanceof Role.Candidate candidate && reply.granted() && mine) {
       count(candidate, reply.from());
     }

@@ -60,7 +60,8 @@ public sealed interface Message {
   /// @param last the id of the candidate's last entry
   /// @param transfer whether the leader told the candidate to campaign ([TimeoutNow]); then voters
   ///   do not ignore the candidate because of that leader
-  record RequestVote(NodeId from, NodeId to, long term, EntryId last, boolean transfer)
+  /// @param run identifies the candidate's process; the vote repeats it
+  record RequestVote(NodeId from, NodeId to, long term, EntryId last, boolean transfer, long run)
       implements FromCandidate {}
 
   /// The answer to [RequestVote].
@@ -68,11 +69,16 @@ public sealed interface Message {
   /// @param incarnation the candidate's incarnation when it asked: the vote counts for no other
   ///   one. If the candidate's disk was emptied since, it could otherwise win the same term without
   ///   the log that the vote was for. [NodeIncarnation#UNKNOWN] in a refusal
-  record VoteReply(NodeId from, NodeId to, long term, boolean granted, long incarnation)
+  /// @param run that of the request: the vote counts for no later process, which may have lost its
+  ///   term ([ReportedTerms]). [#ANY_RUN] in a refusal
+  record VoteReply(NodeId from, NodeId to, long term, boolean granted, long incarnation, long run)
       implements Promise, Urgent {
+    /// The run of a vote that names none, as those of release 0.7.0 do.
+    public static final long ANY_RUN = 0;
+
     /// A refusal, or a vote for a candidate without an incarnation.
     public VoteReply(NodeId from, NodeId to, long term, boolean granted) {
-      this(from, to, term, granted, NodeIncarnation.UNKNOWN);
+      this(from, to, term, granted, NodeIncarnation.UNKNOWN, ANY_RUN);
     }
   }
 

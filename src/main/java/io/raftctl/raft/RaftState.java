@@ -83,6 +83,9 @@ final class RaftState {
   /// question from before a restart is not mistaken for a new one.
   long readNumber;
 
+  /// A positive random number that identifies this run of the process.
+  final long run;
+
   /// The last turn that wrote anything. The next field is the last turn whose writes are synced.
   long writtenTurn;
 
@@ -133,6 +136,7 @@ final class RaftState {
     this.term = hardState.lost() ? log.last().term() : hardState.term();
     this.vote = hardState.vote();
     this.readNumber = random.nextLong(1L << 52);
+    this.run = readNumber + 1;
     // Before its restart, this node may have just had a message from a leader.
     this.noVoteTicksLeft = hardState.equals(HardState.INITIAL) ? 0 : config.electionTicksMin();
     int timeout = electionTicks();

@@ -20,9 +20,12 @@ import java.util.TreeSet;
 /// **It is safe again once every other member has reported its term**, after this node's start. Any
 /// node that asks for a vote or sends entries has synced its term before. So each forgotten vote
 /// and promise is of a term not above the highest reported one. In that term the node votes for no
-/// other node, and in a later term it cannot have voted. **A majority is not enough**: the one
-/// candidate that got the forgotten vote may be the one member that was not asked. It would count
-/// that vote, and a rival in the same term would get a second one.
+/// other node. **A majority is not enough**: the one candidate that got the forgotten vote may be
+/// the one member that was not asked. It would count that vote, and a rival in the same term would
+/// get a second one.
+///
+/// That candidate may have lost its term too, and then reports an earlier one. So a vote counts
+/// only for the process that has asked for it ([Message.VoteReply#run]).
 ///
 /// The members are those of this node's own log, learners included, and those that the other
 /// members report: a majority of the earlier members knows a configuration that this log lacks. The

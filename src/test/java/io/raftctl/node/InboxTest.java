@@ -40,7 +40,7 @@ final class InboxTest {
         received(new Message.HeartbeatReply(PEER, SELF, 1, 1, false, false)),
         received(new Message.RequestPreVote(PEER, SELF, 2, last)),
         received(new Message.PreVoteReply(PEER, SELF, 1, 2, true)),
-        received(new Message.RequestVote(PEER, SELF, 2, last, false)),
+        received(new Message.RequestVote(PEER, SELF, 2, last, false, 1)),
         received(new Message.VoteReply(PEER, SELF, 2, true)),
         received(new Message.TimeoutNow(PEER, SELF, 1)));
   }

@@ -75,7 +75,8 @@ class UnrecordedLogTest {
       nowMicros += 3_000;
       feed.sends(
           List.of(
-              new Message.RequestVote(LoneNode.SELF, new NodeId("2"), term, EntryId.NONE, false)));
+              new Message.RequestVote(
+                  LoneNode.SELF, new NodeId("2"), term, EntryId.NONE, false, 1)));
     }
 
     assertThat(states()).isNotEmpty().allMatch(NodeState::unrecorded);

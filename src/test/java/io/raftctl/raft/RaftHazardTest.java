@@ -156,7 +156,9 @@ class RaftHazardTest {
       assertThat(node.takeSent()).isEmpty();
       node.sync();
       assertThat(node.disk.syncedEntries()).hasSize(2);
-      assertThat(node.takeSent()).contains(requestVote(1, 2, 2, at(2, 1)));
+      assertThat(node.takeSent())
+          .map(Shorthand::withoutRun)
+          .contains(requestVote(1, 2, 2, at(2, 1)));
     }
 
     /// Otherwise its term would end each time before its vote requests are sent.

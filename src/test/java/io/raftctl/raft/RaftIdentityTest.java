@@ -176,7 +176,7 @@ class RaftIdentityTest {
       two.receive(new Message.Heartbeat(id(1), id(2), 1, 9, 3, 1, 200), cluster.node(1));
       two.tick(5 * ELECTION_TICKS);
       two.receive(
-          new Message.RequestVote(id(3), id(2), 2, new EntryId(1, 2), false), cluster.node(3));
+          new Message.RequestVote(id(3), id(2), 2, new EntryId(1, 2), false, 1), cluster.node(3));
       assertThat(two.takeSent()).isEmpty();
     }
   }

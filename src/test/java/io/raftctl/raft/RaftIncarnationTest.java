@@ -310,7 +310,7 @@ class RaftIncarnationTest {
       settle();
       cluster.wipe(2);
       // Without a transfer of the leadership, a leader ignores the requests of all nodes.
-      cluster.deliver(new Message.RequestVote(id(2), id(1), 9, EntryId.NONE, true));
+      cluster.deliver(new Message.RequestVote(id(2), id(1), 9, EntryId.NONE, true, 1));
       assertThat(cluster.raft(1).leads()).isTrue();
       assertThat(cluster.raft(1).term()).isEqualTo(1);
     }

@@ -23,6 +23,7 @@ import io.raftctl.raft.Message.RequestVote;
 import io.raftctl.raft.Message.VoteReply;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
+import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.TreeSet;
@@ -83,6 +84,7 @@ class RaftPaperTest {
       assertThat(cluster.raft(1).role()).isEqualTo(NodeRole.CANDIDATE);
       assertThat(cluster.raft(1).vote()).isEqualTo(id(1));
       assertThat(cluster.wire())
+          .map(Shorthand::withoutRun)
           .containsExactly(requestVote(1, 2, 1, EntryId.NONE), requestVote(1, 3, 1, EntryId.NONE));
     }
 

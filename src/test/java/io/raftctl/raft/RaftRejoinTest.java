@@ -305,7 +305,7 @@ class RaftRejoinTest {
     late.forEach(cluster::deliver);
     cluster.deliver(CoreCluster.to(2));
     List<Message> votes = cluster.take(CoreCluster.to(3));
-    assertThat(votes).containsExactly(vote(2, 3, 2, true));
+    assertThat(votes).map(Shorthand::withoutRun).containsExactly(vote(2, 3, 2, true));
     cluster.cut("1 2");
     loseHardState(cluster, 2);
     removal.forEach(cluster::deliver);
@@ -330,7 +330,7 @@ class RaftRejoinTest {
     List<Message> late = cluster.take(CoreCluster.to(4));
     cluster.deliver(CoreCluster.to(3));
     List<Message> votes = cluster.take(CoreCluster.to(2));
-    assertThat(votes).containsExactly(vote(3, 2, 4, true));
+    assertThat(votes).map(Shorthand::withoutRun).containsExactly(vote(3, 2, 4, true));
     cluster.drop(_ -> true);
     loseHardState(cluster, 3);
     for (int question = 0; question < 2; question++) {
@@ -362,6 +362,37 @@ class RaftRejoinTest {
     loseHardState(cluster, last);
     letTimePass(cluster, 8 * ELECTION_TICKS);
     assertThat(cluster.raft(last).awaitedTerms()).isNull();
+  }
+
+  /// Node 3 votes twice in term 2, because no node remembers its first vote or the request for it.
+  @Test
+  void lateVoteDoesNotElectACandidateThatHasLostItsTermSince() {
+    CoreCluster cluster = CoreCluster.ofLogs("1", "1", "1");
+    cluster.timeout(1);
+    Message lateRequest = cluster.take(CoreCluster.to(3)).getFirst();
+    loseAndRegainHardState(cluster, 1);
+    cluster.deliver(lateRequest);
+    Message lateVote = cluster.take(CoreCluster.to(1)).getFirst();
+    loseAndRegainHardState(cluster, 3);
+    cluster.cut("1 | 2 3");
+    cluster.campaign(2);
+    cluster.timeout(1);
+    cluster.heal();
+    assertThat(cluster.raft(2).leads()).isTrue();
+    assertThat(cluster.raft(1).term()).isEqualTo(cluster.raft(2).term());
+
+    cluster.deliver(lateVote);
+
+    assertThat(cluster.raft(1).leads()).isFalse();
+  }
+
+  /// Other messages that are on their way are lost.
+  private static void loseAndRegainHardState(CoreCluster cluster, int node) {
+    cluster.drop(_ -> true);
+    loseHardState(cluster, node);
+    cluster.tick(node, 1);
+    cluster.deliverAll();
+    assertThat(cluster.raft(node).awaitedTerms()).isNull();
   }
 
   /// Crashes a node, and starts it again without its term and vote.

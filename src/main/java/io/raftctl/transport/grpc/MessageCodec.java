@@ -91,10 +91,16 @@ final class MessageCodec {
     switch (message) {
       case Message.RequestVote m ->
           wire.setRequestVote(
-              RequestVote.newBuilder().setLast(id(m.last())).setTransfer(m.transfer()));
+              RequestVote.newBuilder()
+                  .setLast(id(m.last()))
+                  .setTransfer(m.transfer())
+                  .setRun(m.run()));
       case Message.VoteReply m ->
           wire.setVoteReply(
-              VoteReply.newBuilder().setGranted(m.granted()).setIncarnation(m.incarnation()));
+              VoteReply.newBuilder()
+                  .setGranted(m.granted())
+                  .setIncarnation(m.incarnation())
+                  .setRun(m.run()));
       case Message.AppendEntries m -> wire.setAppendEntries(appendEntries(m));
       case Message.AppendAccepted m ->
           wire.setAppendAccepted(
@@ -242,10 +248,12 @@ final class MessageCodec {
               to,
               term,
               id(wire.getRequestVote().getLast()),
-              wire.getRequestVote().getTransfer());
+              wire.getRequestVote().getTransfer(),
+              wire.getRequestVote().getRun());
       case VOTE_REPLY -> {
         VoteReply reply = wire.getVoteReply();
-        yield new Message.VoteReply(from, to, term, reply.getGranted(), reply.getIncarnation());
+        yield new Message.VoteReply(
+            from, to, term, reply.getGranted(), reply.getIncarnation(), reply.getRun());
       }
       case APPEND_ENTRIES -> appendEntries(wire.getAppendEntries(), from, to, term);
       case APPEND_ACCEPTED -> appendAccepted(wire.getAppendAccepted(), from, to, term);

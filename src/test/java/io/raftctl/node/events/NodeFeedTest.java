@@ -19,7 +19,7 @@ class NodeFeedTest {
   private final NodeFeed feed = new NodeFeed(ONE, faults, () -> nowMicros, () -> false);
 
   private void asksForVote(long term) {
-    feed.sends(List.of(new Message.RequestVote(ONE, TWO, term, EntryId.NONE, false)));
+    feed.sends(List.of(new Message.RequestVote(ONE, TWO, term, EntryId.NONE, false, 1)));
   }
 
   private void refusesVote(long term) {

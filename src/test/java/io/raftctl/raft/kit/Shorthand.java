@@ -161,11 +161,23 @@ public final class Shorthand {
   }
 
   public static Message.RequestVote requestVote(int from, int to, long term, EntryId last) {
-    return new Message.RequestVote(id(from), id(to), term, last, false);
+    return new Message.RequestVote(id(from), id(to), term, last, false, Message.VoteReply.ANY_RUN);
   }
 
   public static Message.VoteReply vote(int from, int to, long term, boolean granted) {
     return new Message.VoteReply(id(from), id(to), term, granted);
+  }
+
+  /// A request for a vote, or a vote, without its random run.
+  public static Message withoutRun(Message message) {
+    long any = Message.VoteReply.ANY_RUN;
+    return switch (message) {
+      case Message.RequestVote it ->
+          new Message.RequestVote(it.from(), it.to(), it.term(), it.last(), it.transfer(), any);
+      case Message.VoteReply it ->
+          new Message.VoteReply(it.from(), it.to(), it.term(), it.granted(), it.incarnation(), any);
+      default -> message;
+    };
   }
 
   /// A leader's message with the entries after `previous`, in the notation of [#log].

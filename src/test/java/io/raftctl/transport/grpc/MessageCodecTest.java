@@ -48,9 +48,9 @@ class MessageCodecTest {
 
   static Stream<Message> messages() {
     return Stream.of(
-        new Message.RequestVote(ONE, TWO, 3, new EntryId(2, 9), true),
-        new Message.RequestVote(ONE, TWO, 1, EntryId.NONE, false),
-        new Message.VoteReply(ONE, TWO, 3, true, 7),
+        new Message.RequestVote(ONE, TWO, 3, new EntryId(2, 9), true, 1),
+        new Message.RequestVote(ONE, TWO, 1, EntryId.NONE, false, 1),
+        new Message.VoteReply(ONE, TWO, 3, true, 7, 8),
         new Message.VoteReply(ONE, TWO, 3, false),
         new Message.AppendEntries(ONE, TWO, 3, new EntryId(2, 9), List.of(NO_OP), 7),
         new Message.InstallSnapshot(

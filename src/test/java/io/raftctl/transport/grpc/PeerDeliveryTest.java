@@ -107,7 +107,7 @@ class PeerDeliveryTest {
   @Test
   void messagesArriveBothWays() throws Exception {
     List<WiredNode> pair = pair();
-    Message vote = new Message.RequestVote(ONE, TWO, 4, new EntryId(3, 8), false);
+    Message vote = new Message.RequestVote(ONE, TWO, 4, new EntryId(3, 8), false, 1);
     Message reply = new Message.VoteReply(TWO, ONE, 4, true);
 
     pair.get(0).send(vote);
@@ -331,7 +331,7 @@ class PeerDeliveryTest {
     open.add(stranger);
     stranger.connect(Map.of(TWO, two.address()));
 
-    stranger.send(new Message.RequestVote(ONE, TWO, 1_000_000, EntryId.NONE, false));
+    stranger.send(new Message.RequestVote(ONE, TWO, 1_000_000, EntryId.NONE, false, 1));
 
     Await.until("the stranger's refusal is logged", () -> !stranger.log.isEmpty());
     assertThat(stranger.log.element())

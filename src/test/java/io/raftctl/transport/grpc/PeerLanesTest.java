@@ -89,7 +89,7 @@ class PeerLanesTest {
               1,
               new SnapshotChunk(new Snapshot(LAST, 3, 0), 0, ByteBuffer.allocate(3), 0)));
       messages.add(new Message.Heartbeat(ONE, TWO, 1, i, 0));
-      messages.add(new Message.RequestVote(ONE, TWO, 1, LAST, false));
+      messages.add(new Message.RequestVote(ONE, TWO, 1, LAST, false, 1));
       messages.add(new Message.HeartbeatReply(ONE, TWO, 1, i, false, false));
     }
     Server server =

@@ -125,7 +125,8 @@ final class MissingRule implements InjectedBug {
         raft.id(),
         "node %s, a candidate of term %d, counted a vote that node %s had given in term %d"
             .formatted(raft.id(), raft.term(), reply.from(), reply.term()));
-    return new Message.VoteReply(reply.from(), reply.to(), raft.term(), true, reply.incarnation());
+    return new Message.VoteReply(
+        reply.from(), reply.to(), raft.term(), true, reply.incarnation(), reply.run());
   }
 
   /// The leader takes a reply for the answer to all that it has sent. That matters if the later

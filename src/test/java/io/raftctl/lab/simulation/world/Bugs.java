@@ -99,7 +99,7 @@ public final class Bugs {
     return onMessages(message ->
         message instanceof Message.VoteReply vote
             ? new Message.VoteReply(
-                vote.from(), vote.to(), vote.term(), granted, vote.incarnation())
+                vote.from(), vote.to(), vote.term(), granted, vote.incarnation(), vote.run())
             : message);
   }
 
