@@ -7,6 +7,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
+import io.raftctl.health.Controls;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.system.file.FileOwners;
 import io.raftctl.system.terminal.UserShell;
@@ -118,6 +119,14 @@ public record Endpoints(
   /// The directory of the local cluster whose file named the endpoints; null for another source.
   public @Nullable Path localCluster() {
     return source.endsWith(CLUSTER_FILE) ? Path.of(source).getParent() : null;
+  }
+
+  /// The way in which the user controls these nodes.
+  Controls controls() {
+    if (source.equals(PROMPT_SOURCE)) {
+      return Controls.PROMPT;
+    }
+    return localCluster() == null ? Controls.HOSTS : Controls.SHELL;
   }
 
   /// The problem, with a hint about the source of the endpoints if it has no hint of its own.

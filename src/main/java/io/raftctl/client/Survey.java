@@ -13,6 +13,7 @@ import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.logic.Failure;
 import io.raftctl.client.logic.LeaderSearch;
 import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.Controls;
 import io.raftctl.health.NodeHealth;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
@@ -214,7 +215,7 @@ final class Survey<T> implements AutoCloseable {
   static ClusterHealth health(Endpoints endpoints, Deadline deadline) {
     List<ClusterHealth> views = new ArrayList<>();
     Set<Address> asked = new HashSet<>(endpoints.all());
-    Set<Address> unconnected = new HashSet<>();
+    Set<Address> unconnected = new HashSet<>(endpoints.all());
     try (var survey =
         new Survey<ClusterHealth>(
             endpoints.credentials(), "/v1/health", ClusterHealth::of, deadline)) {
@@ -225,8 +226,9 @@ final class Survey<T> implements AutoCloseable {
         if (reply.value != null) {
           views.add(reply.value);
           missingMembers(reply.value).filter(asked::add).forEach(survey::ask);
-        } else if (reply.isUnconnected() && endpoints.all().contains(reply.node)) {
-          unconnected.add(reply.node);
+        }
+        if (!reply.isUnconnected()) {
+          unconnected.remove(reply.node);
         }
       }
       views.sort(Comparator.comparingInt(view -> -view.nodes().size()));
@@ -237,34 +239,52 @@ final class Survey<T> implements AutoCloseable {
       return new ClusterHealth(
           health.members(),
           health.nodes(),
-          failuresOfServing(health, unconnected, endpoints.credentials(), deadline));
+          failures(ofServingNodes(health, unconnected, endpoints), endpoints, deadline),
+          endpoints.controls());
     }
   }
 
-  /// Retries each endpoint whose node is serving, according to its peers. That node may have
-  /// started after the first attempt.
+  /// The endpoints that should answer, because their nodes are serving according to their peers.
   ///
-  /// @return by the ids of the nodes, the reasons why there is still no connection
-  private static SortedMap<String, String> failuresOfServing(
-      ClusterHealth health,
-      Set<Address> endpoints,
-      ClientCredentials credentials,
-      Deadline deadline) {
-    Map<Address, String> serving = new HashMap<>();
-    for (NodeHealth node : health.nodes()) {
+  /// @return the id of each one's node, or the endpoint itself if its node is not known
+  private static Map<Address, String> ofServingNodes(
+      ClusterHealth health, Set<Address> unconnected, Endpoints endpoints) {
+    List<NodeHealth> serving =
+        health.nodes().stream()
+            .filter(node -> node.status().details().state().equals("serving"))
+            .toList();
+    Map<Address, String> names = new HashMap<>();
+    // A name, a proxy or a second URL may belong to any member. A local cluster has none of these.
+    if (serving.size() == health.members().size() && endpoints.controls() == Controls.HOSTS) {
+      unconnected.forEach(endpoint -> names.put(endpoint, endpoint.toString()));
+    }
+    for (NodeHealth node : serving) {
       Address address = Address.endpointOrNull(health.members().getOrDefault(node.id(), ""));
-      if (endpoints.contains(address) && node.status().details().state().equals("serving")) {
-        serving.put(address, node.id());
+      if (unconnected.contains(address)) {
+        names.put(address, node.id());
       }
     }
+    return names;
+  }
+
+  /// Retries the endpoints, because a node may have started after the first attempt.
+  ///
+  /// @return by their names, the reasons why there is still no answer
+  private static SortedMap<String, String> failures(
+      Map<Address, String> names, Endpoints endpoints, Deadline deadline) {
     SortedMap<String, String> failures = new TreeMap<>();
-    try (var survey = ofNodes(List.copyOf(serving.keySet()), credentials, deadline)) {
+    Map<Address, String> silent = new HashMap<>(names);
+    try (var survey = ofNodes(List.copyOf(names.keySet()), endpoints.credentials(), deadline)) {
       Reply<NodeReport> reply;
       while ((reply = survey.next(BETTER_STATUS_MAX)) != null) {
+        silent.remove(reply.node);
         if (reply.isUnconnected()) {
-          failures.put(serving.get(reply.node), requireNonNull(reply.failure).problem().message());
+          failures.put(names.get(reply.node), requireNonNull(reply.failure).problem().message());
         }
       }
+    }
+    if (!deadline.isOver()) { // Otherwise they have had too little time.
+      silent.forEach((endpoint, name) -> failures.put(name, endpoint + " does not answer"));
     }
     return failures;
   }

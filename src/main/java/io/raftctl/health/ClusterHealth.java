@@ -2,6 +2,7 @@ package io.raftctl.health;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Amounts;
 import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.health.HealthFinding.Kind;
@@ -21,17 +22,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members the addresses of all members, by id
 /// @param nodes those that have answered
-/// @param clientFailures by id, the reasons why the asking client cannot connect to members
+/// @param clientFailures the reasons why the asking client cannot connect to its endpoints: by the
+///   id of the member, or by the endpoint if no member is known to have it
 public record ClusterHealth(
     SortedMap<String, String> members,
     List<NodeHealth> nodes,
-    SortedMap<String, String> clientFailures) {
+    SortedMap<String, String> clientFailures,
+    Controls controls) {
+  /// A failover takes the longest election timeout of the nodes that it needs.
+  private static final int TIMEOUT_RATIO_MAX = 2;
+
   public ClusterHealth(SortedMap<String, String> members, List<NodeHealth> nodes) {
-    this(members, nodes, Collections.emptySortedMap());
+    this(members, nodes, Collections.emptySortedMap(), Controls.HOSTS);
   }
 
   public ClusterHealth {
     nodes = nodes.stream().sorted(Comparator.comparing(NodeHealth::id)).toList();
+  }
+
+  /// The same health, whose remedies name these controls.
+  public ClusterHealth with(Controls others) {
+    return new ClusterHealth(members, nodes, clientFailures, others);
   }
 
   public Optional<NodeHealth> node(String id) {
@@ -88,6 +99,7 @@ public record ClusterHealth(
     if (nodes.stream().map(node -> node.measurements().version()).distinct().count() > 1) {
       all.add(mixedVersions());
     }
+    mixedTimeouts().ifPresent(all::add);
     all.sort(Comparator.comparing(HealthFinding::kind));
     return all;
   }
@@ -131,6 +143,35 @@ public record ClusterHealth(
         null,
         "The releases differ: " + versions + ".",
         "Finish the upgrade. A rolling upgrade cannot skip a release (docs/operate/upgrades.md).");
+  }
+
+  private Optional<HealthFinding> mixedTimeouts() {
+    List<NodeHealth> sorted =
+        nodes.stream()
+            .filter(node -> timeoutMillis(node) > 0) // A node that is loading reports none.
+            .sorted(Comparator.comparingLong(ClusterHealth::timeoutMillis))
+            .toList();
+    if (sorted.isEmpty()
+        || timeoutMillis(sorted.getLast())
+            <= TIMEOUT_RATIO_MAX * timeoutMillis(sorted.getFirst())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new HealthFinding(
+            Kind.MIXED_TIMEOUTS,
+            sorted.getLast().id(),
+            ("The election timeout of node %s is %s, and that of node %s is %s. A failover can take"
+                    + " the longer one.")
+                .formatted(
+                    sorted.getLast().id(),
+                    Amounts.millis(timeoutMillis(sorted.getLast())),
+                    sorted.getFirst().id(),
+                    Amounts.millis(timeoutMillis(sorted.getFirst()))),
+            "Start all nodes with the same --election-timeout."));
+  }
+
+  private static long timeoutMillis(NodeHealth node) {
+    return node.measurements().progress().electionTimeoutMillis();
   }
 
   public JsonObject json() {

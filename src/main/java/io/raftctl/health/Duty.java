@@ -23,6 +23,7 @@ public enum Duty {
   FOLLOW("follow its leader", NOT_READY, STORES_NOTHING, NO_SUCCESSOR),
   RECEIVE("receive intact messages"),
   ACCEPT_CONNECTIONS("accept all connections"),
+  ACCEPT_REQUESTS("accept all requests"),
   LOAD_CERTIFICATES("load its certificates"),
   WRITE_LOG_LINES("write to its standard error"),
   RUN_PROGRAM("run its --exec program", NOT_READY, ANSWERS_NOTHING, HANDS_OVER, NO_SUCCESSOR),

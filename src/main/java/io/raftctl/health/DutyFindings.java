@@ -42,7 +42,7 @@ final class DutyFindings {
       case FOLLOW -> Kind.STALLED_FOLLOWER;
       case RECEIVE -> Kind.CORRUPT_MESSAGES;
       case WRITE_LOG_LINES -> Kind.BLOCKED_OUTPUT;
-      case ACCEPT_CONNECTIONS -> Kind.CONNECTION_LIMIT;
+      case ACCEPT_CONNECTIONS, ACCEPT_REQUESTS -> Kind.CONNECTION_LIMIT;
       case LOAD_CERTIFICATES -> Kind.WRONG_CERTIFICATE;
       case RUN_PROGRAM -> Kind.PROGRAM_FAILS;
       case AGREE -> Kind.PROGRAM_DIVERGES;
@@ -77,6 +77,9 @@ final class DutyFindings {
       case ACCEPT_CONNECTIONS ->
           "Find the clients with 'ss -tn', and compare their number with the node's limits for"
               + " connections and open files (docs/reference/limits.md).";
+      case ACCEPT_REQUESTS ->
+          "Find the clients with 'ss -tn'. They may leak streams, or send too much at once. A"
+              + " larger heap raises the node's limits (docs/reference/limits.md).";
       case LOAD_CERTIFICATES ->
           "Replace the certificate and the key of node %s before its next start. It uses the"
                   .formatted(node.id())

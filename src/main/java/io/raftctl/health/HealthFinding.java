@@ -44,6 +44,7 @@ public record HealthFinding(Kind kind, @Nullable String node, String evidence, S
     QUOTA_NEARLY_FULL,
     BLOCKED_OUTPUT,
     CERTIFICATE_EXPIRY,
+    MIXED_TIMEOUTS,
     MIXED_VERSIONS;
 
     public String code() {

@@ -40,7 +40,7 @@ final class LinkFindings {
               Kind.BLOCKED,
               node.id(),
               "Node %s is blocked on request.".formatted(node.id()),
-              "Run 'raftctl unblock %s'.".formatted(node.id())));
+              cluster.controls().ifBlocked(node.id())));
     } else if (!node.status().blockedLinks().isEmpty()) {
       found.add(
           new HealthFinding(
@@ -48,13 +48,20 @@ final class LinkFindings {
               node.id(),
               "Node %s has cut these links on request: %s."
                   .formatted(node.id(), String.join(", ", node.status().blockedLinks())),
-              "Run 'raftctl unblock %s'.".formatted(node.id())));
+              cluster.controls().ifBlocked(node.id())));
     }
   }
 
   /// Peers keep their connections, so they do not notice if a node gets no new ones.
   private void checkClientFailure(String id, String reason) {
-    if (found.stream().noneMatch(it -> id.equals(it.node()))) {
+    if (!cluster.members().containsKey(id)) {
+      found.add(
+          new HealthFinding(
+              Kind.UNREACHABLE,
+              null,
+              "This host cannot connect to the endpoint %s: %s.".formatted(id, reason),
+              "All members are serving. Check the address, and the firewalls on the way to it."));
+    } else if (found.stream().noneMatch(it -> id.equals(it.node()))) {
       found.add(
           new HealthFinding(
               Kind.UNREACHABLE,
@@ -187,14 +194,8 @@ final class LinkFindings {
       case OTHER_SERVER ->
           "Find the program on that port with 'ss -ltnp', stop it, and start the node.";
       case REFUSED ->
-          ("Its process has probably ended. Read the end of its log, and start it, as with"
-                      + " 'systemctl start raftctl@%s'. ")
-                  .formatted(target)
-              + ifGone(target);
-      case TIMEOUT, BROKEN ->
-          "Check that its host is up, that its process runs and gets CPU time, and that no"
-              + " firewall drops its packets. "
-              + ifGone(target);
+          "Its process has probably ended. " + cluster.controls().ifEnded(target) + ifGone(target);
+      case TIMEOUT, BROKEN -> cluster.controls().ifSilent(target) + ifGone(target);
     };
   }
 
@@ -206,8 +207,11 @@ final class LinkFindings {
   }
 
   private String ifGone(String target) {
+    if (cluster.controls() != Controls.HOSTS) {
+      return "";
+    }
     return cluster.quorum().leader() != null
-        ? "If it is gone for good, run 'raftctl member remove %s'.".formatted(target)
-        : "If a majority is gone for good, use 'raftctl recover' (docs/operate/recovery.md).";
+        ? " If it is gone for good, run 'raftctl member remove %s'.".formatted(target)
+        : " If a majority is gone for good, use 'raftctl recover' (docs/operate/recovery.md).";
   }
 }

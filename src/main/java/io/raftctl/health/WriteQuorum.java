@@ -3,17 +3,19 @@ package io.raftctl.health;
 import io.raftctl.api.Amounts;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.health.Duty.Consequence;
+import io.raftctl.raft.quorum.Voters;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides by the progress of the nodes whether writes commit, and how many more nodes can fail.
 public final class WriteQuorum {
   private final ClusterHealth cluster;
-  private final List<String> voters;
-  private final List<String> oldVoters;
+  private final Voters<String> voters;
 
   /// The leader of the latest term that has one, as far as a node that reaches it knows.
   private final @Nullable String leader;
@@ -25,8 +27,10 @@ public final class WriteQuorum {
             .filter(node -> !node.measurements().voters().isEmpty())
             .max(Comparator.comparing(NodeHealth::status, NodeReport.NEWEST_LOG_LAST))
             .map(NodeHealth::measurements);
-    this.voters = newest.map(Measurements::voters).orElse(List.copyOf(cluster.members().keySet()));
-    this.oldVoters = newest.map(Measurements::oldVoters).orElse(List.of());
+    List<String> current =
+        newest.map(Measurements::voters).orElse(List.copyOf(cluster.members().keySet()));
+    List<String> oldVoters = newest.map(Measurements::oldVoters).orElse(List.of());
+    this.voters = new Voters<>(current, oldVoters);
     this.leader =
         cluster.nodes().stream()
             .filter(this::knowsLeader)
@@ -59,12 +63,12 @@ public final class WriteQuorum {
     if (leading != null && (leading.measurements().alarm() || !canLead(leading))) {
       return "the leader, node %s, cannot accept them".formatted(leader);
     }
-    for (List<String> group : groups()) {
-      int working = working(group).size();
-      if (working <= group.size() / 2) {
-        return "they reach %d of %d voters, and need %d"
-            .formatted(working, group.size(), group.size() / 2 + 1);
-      }
+    if (!voters.hasQuorum(this::storesEntries)) {
+      return voters.isJoint()
+          ? "they need a majority of the old voters and one of the new, and do not reach both"
+          : "they reach %d of %d voters, and need %d"
+              .formatted(
+                  working().size(), voters.current().size(), Voters.majorityOf(voters.current()));
     }
     long stalledMillis =
         leading == null
@@ -82,12 +86,11 @@ public final class WriteQuorum {
         && !node.measurements().has(Consequence.ANSWERS_NOTHING);
   }
 
-  private List<List<String>> groups() {
-    return oldVoters.isEmpty() ? List.of(voters) : List.of(voters, oldVoters);
-  }
-
-  private List<String> working(List<String> group) {
-    return group.stream().filter(this::storesEntries).toList();
+  private List<String> working() {
+    return Stream.concat(voters.current().stream(), voters.outgoing().stream())
+        .distinct()
+        .filter(this::storesEntries)
+        .toList();
   }
 
   private boolean storesEntries(String voter) {
@@ -115,21 +118,14 @@ public final class WriteQuorum {
 
   /// How many more nodes can fail, whichever they are; 0 if writes do not work.
   public int failureTolerance() {
-    return writesWork() ? groups().stream().mapToInt(this::failureTolerance).min().orElse(0) : 0;
-  }
-
-  private int failureTolerance(List<String> group) {
-    List<String> working = working(group).stream().filter(this::isPrompt).toList();
-    List<String> followers = working.stream().filter(id -> !id.equals(leader)).toList();
-    if (!followers.stream()
-        .allMatch(id -> cluster.node(id).map(WriteQuorum::canLead).orElse(true))) {
+    if (leader == null || !writesWork()) {
+      return 0;
+    }
+    List<String> prompt = working().stream().filter(this::isPrompt).toList();
+    if (!prompt.stream().allMatch(id -> cluster.node(id).map(WriteQuorum::canLead).orElse(true))) {
       return 0; // Such a follower may win the next election.
     }
-    List<Long> reach =
-        followers.stream()
-            .map(id -> followers.stream().filter(other -> cluster.areLinked(id, other)).count())
-            .toList();
-    return failureTolerance(working.size(), group.size() / 2 + 1, reach);
+    return failureTolerance(voters, prompt, leader, cluster::areLinked);
   }
 
   /// Whether commits would go on at their usual speed if they depended on this voter. One that
@@ -146,15 +142,22 @@ public final class WriteQuorum {
                 node.peer(voter).filter(it -> PeerFindings.losesPackets(node, it)).isPresent());
   }
 
-  /// The number of failures that leave a majority, and a successor of the leader that reaches it.
-  /// If several links are cut, the true number can be higher, but never lower.
+  /// The number of failures that leave a quorum, and a successor of the leader that reaches it. If
+  /// several links are cut, the true number can be higher, but never lower.
   ///
-  /// @param reach for each possible successor, the voters that it reaches: with itself, without the
-  ///   leader
-  public static int failureTolerance(int working, int majority, List<Long> reach) {
-    for (int failures = working - majority; failures > 0; failures--) {
-      int needed = majority + failures - 1;
-      if (reach.stream().filter(count -> count >= needed).count() >= failures) {
+  /// @param working the nodes that store the leader's entries
+  public static <T> int failureTolerance(
+      Voters<T> voters, List<T> working, T leader, BiPredicate<T, T> areLinked) {
+    List<T> successors =
+        working.stream().filter(id -> voters.contains(id) && !id.equals(leader)).toList();
+    List<Integer> spares =
+        successors.stream()
+            .map(id -> voters.spare(it -> successors.contains(it) && areLinked.test(id, it)))
+            .toList();
+    for (int failures = voters.spare(working::contains); failures > 0; failures--) {
+      // A leader that has removed itself steps down without a failure.
+      int besidesLeader = voters.contains(leader) ? failures - 1 : failures;
+      if (spares.stream().filter(spare -> spare >= besidesLeader).count() > besidesLeader) {
         return failures;
       }
     }

@@ -2,6 +2,7 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.EtcdError;
+import io.raftctl.api.Viewer;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -66,6 +67,16 @@ public final class AccessControl {
           new Caller(api, now).requireAllKeys();
           return now;
         });
+  }
+
+  /// Admits a browser to the web UI, which shows all keys.
+  public Viewer admitViewer(Credentials client) {
+    Permissions permissions =
+        admitToAllKeys(client, ClientRole.READ, ClientApi.RAFTCTL).permissions();
+    return new Viewer(
+        permissions.allow(ClientRole.WRITE),
+        permissions.allow(ClientRole.BREAK),
+        client.isCookie() && client.token() != null);
   }
 
   /// Admits a stream of watches or renewals. As in etcd, it opens even without a valid user, and

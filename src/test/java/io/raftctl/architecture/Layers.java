@@ -20,9 +20,10 @@ final class Layers {
     DIRECT.put("system", List.of());
     DIRECT.put("security", List.of("system"));
     DIRECT.put("raft.role", List.of());
-    DIRECT.put("api", List.of("security", "raft.role"));
+    DIRECT.put("raft.quorum", List.of());
+    DIRECT.put("api", List.of("security", "raft.role", "raft.quorum"));
     DIRECT.put("health", List.of("api"));
-    DIRECT.put("raft", List.of("raft.role"));
+    DIRECT.put("raft", List.of("raft.role", "raft.quorum"));
     DIRECT.put("storage", List.of("raft", "system"));
     DIRECT.put("transport", List.of("raft", "health"));
     DIRECT.put("transport.grpc", List.of("transport", "proto"));

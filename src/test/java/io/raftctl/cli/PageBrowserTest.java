@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +46,36 @@ class PageBrowserTest {
   private static void assertNoMarkup(Browser browser) {
     assertThat(browser.run("return document.querySelectorAll('img, .made').length")).isEqualTo(0L);
     assertThat(browser.consoleWarnings()).isEmpty();
+  }
+
+  @Test
+  void reportOfAFailedScenarioNamesTheLine() throws IOException {
+    Files.writeString(folder.resolve("wrong.raft"), "put x 1\nget x\nexpect 2\n");
+    run(ExitCode.of(1), "scenario", "run", "wrong.raft", "--report", "page.html");
+    try (Browser browser = Browser.start()) {
+      open(browser, "page.html");
+      browser.awaitText(".failure", "line 3: expect 2");
+    }
+  }
+
+  @Test
+  void linksLeadToEventsThatHaveTheSameTime() {
+    run(ExitCode.DONE, "scenario", "run", "stale-leader", "--report", "page.html");
+    try (Browser browser = Browser.start()) {
+      open(browser, "page.html");
+      List<?> events =
+          (List<?>)
+              browser.run(
+                  """
+                  const same = ({at}) => run.moments.filter(each => each.at === at);
+                  const first = run.moments.find(each => each.at && same(each).length > 1);
+                  return same(first).map(it => [`#t=${it.at / 1e6}&event=${eventName(it)}`, it.text]);
+                  """);
+      for (Object event : events) {
+        browser.open(folder.resolve("page.html").toUri() + (String) ((List<?>) event).getFirst());
+        browser.awaitText("#card .main", (String) ((List<?>) event).getLast());
+      }
+    }
   }
 
   @Test

@@ -120,6 +120,8 @@ class ClusterHealthTest {
           3>1.clockAheadMillis=-6000 3>2.clockAheadMillis=-6000 | 1 | clock-skew | 6 s behind
           1.recentLeaderChanges=4 2.recentLeaderChanges=5 | 1 | frequent-elections | elected 4 times
           2.certificates=[{"expiryMillis":9000}] | 1 | certificate-expiry | expires on
+          2.duty=accept-requests 2.error="watches" | 1 | connection-limit | leak streams
+          1.electionTimeoutMillis=500 3.electionTimeoutMillis=9000 | 1 | mixed-timeouts | 3 is 9 s
           2.version="0.7.0" | 1 | mixed-versions | node 2 runs 0.7.0
           """)
   void problemHasOneFinding(String changes, int tolerance, String code, String text)
@@ -137,6 +139,27 @@ class ClusterHealthTest {
     for (ClusterHealth health : List.of(health("3.state=\"stopping\""), health("", "1", "2"))) {
       assertThat(health.quorum().summary()).endsWith("writes work, but no more nodes can fail.");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PROMPT, Type 'start 3'", "SHELL, raftctl start 3", "PAGE, press Start"})
+  void remediesOfALocalClusterNameItsOwnControls(Controls controls, String remedy)
+      throws JsonParserException {
+    ClusterHealth health = health("1>3.failure=refused 2>3.failure=refused", "1", "2");
+
+    assertThat(health.findings().toString()).contains("systemctl");
+    assertThat(health.with(controls).findings().toString())
+        .contains(remedy)
+        .doesNotContain("systemctl", "member remove");
+  }
+
+  @Test
+  void jointConfigurationNeedsBothMajorities() throws JsonParserException {
+    String joint = "1.oldVoters=[\"1\",\"3\"] 1.lastIndex=9";
+
+    assertThat(health(joint).quorum().failureTolerance()).isZero();
+    assertThat(health(joint + " 1>3.failure=refused", "1", "2").quorum().summary())
+        .contains("a majority of the old voters and one of the new");
   }
 
   @Test

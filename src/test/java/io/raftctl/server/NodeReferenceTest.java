@@ -40,7 +40,7 @@ class NodeReferenceTest {
 
   @Test
   void pageListsAllRoutesAndCalls() throws Exception {
-    LivePage page = new LivePage(() -> "", null);
+    LivePage page = new LivePage(_ -> "", null);
     RouteTable table =
         new RouteTable(one.served, EtcdSettings.DEFAULT, one.services, page, it -> it, null);
     List<RpcMethod<?, ?>> methods = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.raftctl.api.status;
 
+import io.raftctl.raft.quorum.Voters;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,23 +9,34 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /// The reports of a cluster's nodes, taken at about the same time, and the conclusions from them.
 ///
 /// @param voters the ids of all nodes that vote, with or without a report
+/// @param oldVoters the second set of voters of a joint configuration; otherwise empty
 /// @param answers the reports of the members that answered
 /// @param unknown the ids of nodes that gave no report but may be running, such as remote nodes. A
 ///   node in neither `answers` nor `unknown` does not run
 public record Observation(
-    SortedSet<String> voters, List<NodeReport> answers, SortedSet<String> unknown) {
+    SortedSet<String> voters,
+    List<String> oldVoters,
+    List<NodeReport> answers,
+    SortedSet<String> unknown) {
   /// The leader of a term.
   public record Leader(String id, long term) {}
 
   public Observation {
     voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
+    oldVoters = List.copyOf(oldVoters);
     answers = List.copyOf(answers);
     unknown = Collections.unmodifiableSortedSet(new TreeSet<>(unknown));
+  }
+
+  /// An observation of a cluster whose voters are not changing.
+  public Observation(
+      SortedSet<String> voters, List<NodeReport> answers, SortedSet<String> unknown) {
+    this(voters, List.of(), answers, unknown);
   }
 
   /// An observation in which nodes without a report do not run.
@@ -54,7 +66,7 @@ public record Observation(
         node(candidate.id())
             .map(node -> node.leads() && node.term() == candidate.term())
             .orElse(unknown.contains(candidate.id()));
-    return claims && isMajority(voters.stream().filter(voter -> follows(voter, candidate)));
+    return claims && isQuorum(voter -> follows(voter, candidate));
   }
 
   private boolean follows(String voter, Leader leader) {
@@ -67,9 +79,8 @@ public record Observation(
   public boolean majorityIsConnected() {
     return answers.stream()
         .map(NodeReport::id)
-        .filter(id -> voters.contains(id))
-        .anyMatch(id ->
-            isMajority(answers.stream().map(NodeReport::id).filter(other -> connected(id, other))));
+        .filter(id -> voters.contains(id) || oldVoters.contains(id))
+        .anyMatch(id -> isQuorum(other -> node(other).isPresent() && connected(id, other)));
   }
 
   /// Whether there is a leader, and all nodes that answer, `running` among them, have applied its
@@ -108,7 +119,7 @@ public record Observation(
             && node(other).stream().allMatch(it -> it.isLinkedTo(one)));
   }
 
-  private boolean isMajority(Stream<String> nodes) {
-    return nodes.filter(node -> voters.contains(node)).count() > voters.size() / 2;
+  private boolean isQuorum(Predicate<String> agrees) {
+    return new Voters<>(voters, oldVoters).hasQuorum(agrees);
   }
 }

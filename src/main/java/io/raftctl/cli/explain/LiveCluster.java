@@ -35,27 +35,32 @@ final class LiveCluster {
   }
 
   /// Either source is enough. The health may not arrive in time, and a node with users shows no
-  /// events before it has had a leader.
+  /// events before it has had a leader. The health is asked last, because it overrules the events.
   ExitCode explain() {
+    ExplainedRun run = new ExplainedRun();
+    ClusterException withoutEvents = null;
+    try {
+      run = events();
+    } catch (ClusterException e) {
+      withoutEvents = e;
+    }
     ClusterHealth health;
     try {
       health = cluster.health();
     } catch (ClusterException e) {
-      return explain(new Subject.Cluster());
+      if (withoutEvents != null) {
+        throw withoutEvents;
+      }
+      return printer(run).print(new Subject.Cluster(), run);
     }
-    ExplainedRun run = new ExplainedRun();
-    try {
-      run = events();
-    } catch (ClusterException e) {
-      if (e.is(ErrorCode.DENIED)) {
-        throw new ClusterException(
-            ErrorCode.DENIED,
-            e.problem().message(),
-            "the events show all keys; 'raftctl explain --check' does without them");
-      }
-      if (!e.is(ErrorCode.UNAVAILABLE)) {
-        throw e;
-      }
+    if (withoutEvents != null && withoutEvents.is(ErrorCode.DENIED)) {
+      throw new ClusterException(
+          ErrorCode.DENIED,
+          withoutEvents.problem().message(),
+          "the events show all keys; 'raftctl explain --check' does without them");
+    }
+    if (withoutEvents != null && !withoutEvents.is(ErrorCode.UNAVAILABLE)) {
+      throw withoutEvents;
     }
     printer(run).print(health, run);
     return ExitCode.DONE;

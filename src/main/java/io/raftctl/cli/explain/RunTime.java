@@ -7,10 +7,13 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A moment of a run, in microseconds since its start. As text it is a number of seconds, as in the
-/// address of a page: `12.300000`. A unit may follow: `12.3s`, `450ms`, `2m`.
+/// A moment of a run, in microseconds since its start. As text it is a number of seconds, which a
+/// unit may follow: `12.3s`, `450ms`, `2m`. The clock of a page shows `12.300 s`, and its address
+/// has `#t=12.300000`.
 final class RunTime {
-  private static final Pattern SHAPE = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)?");
+  private static final Pattern SHAPE =
+      Pattern.compile(
+          "(?:(?:.*[#&])?t=)?([0-9]{1,9}(?:\\.[0-9]{1,9})?) ?(ms|s|m|h)?(?:&.*| of [0-9.]+ s)?");
 
   private RunTime() {}
 

@@ -2,14 +2,19 @@ package io.raftctl.cli.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
+import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Viewer;
 import io.raftctl.cli.page.EventRecording;
+import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.Controls;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.NodeProcess.State;
@@ -78,7 +83,9 @@ final class PageServer implements Routes, AutoCloseable {
     String title = "cluster " + cluster.description().cluster();
     Duration timeout = cluster.description().stretched(Limits.TIMEOUT_DEFAULT);
     this.page =
-        new LivePage(() -> ClusterPage.live(title, true, true, timeout), events.after(recording));
+        new LivePage(
+            viewer -> ClusterPage.live(title, viewer, true, true, timeout),
+            events.after(recording));
     LibraryLogging.redirect(_ -> {}); // Its lines would appear in the middle of the prompt.
     this.port = bind();
     port.start();
@@ -143,11 +150,11 @@ final class PageServer implements Routes, AutoCloseable {
     try {
       RouteRequest request = admit(sent);
       return switch (request.route()) {
-        case "GET /" -> page.page();
+        case "GET /" -> page.page(Viewer.OWNER);
         case "GET /v1/events" -> page.events(request, Map.of());
         case "POST /v1/process" -> process(request);
+        case "GET /v1/health" -> withOwnRemedies(forward(request));
         case "GET /v1/cluster",
-            "GET /v1/health",
             "GET /v1/keys",
             "POST /v1/submit",
             "POST /v1/block",
@@ -163,6 +170,13 @@ final class PageServer implements Routes, AutoCloseable {
       return HttpProblems.json(
           new RequestException(ErrorCode.FAILED, "internal error: " + e, "please report it"));
     }
+  }
+
+  /// A node's remedies are those for hosts.
+  private static RouteResponse withOwnRemedies(RouteResponse answer) {
+    JsonObject json = Json.object(answer.body());
+    ClusterHealth health = json == null ? null : ClusterHealth.of(json);
+    return health == null ? answer : RouteResponse.ok(health.with(Controls.PAGE).json());
   }
 
   /// Changes the process of one node.

@@ -66,8 +66,9 @@ public final class ForegroundNode {
   public static Pages pages(NodeSettings settings) {
     String title = "cluster " + settings.cluster();
     return new Pages(
-        () ->
-            ClusterPage.live(title, settings.experiments().faults(), false, Limits.TIMEOUT_DEFAULT),
+        viewer ->
+            ClusterPage.live(
+                title, viewer, settings.experiments().faults(), false, Limits.TIMEOUT_DEFAULT),
         LoginPage::html);
   }
 

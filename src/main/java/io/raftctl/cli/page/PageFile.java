@@ -113,8 +113,10 @@ public final class PageFile {
   }
 
   /// Writes the page.
-  public void write(String title) throws IOException {
-    writeHtml(page.html(title));
+  ///
+  /// @param failure the reason why the run has failed, or null
+  public void write(String title, @Nullable String failure) throws IOException {
+    writeHtml(page.html(title, failure));
   }
 
   /// Writes this HTML instead of the page of the collected events.

@@ -190,16 +190,17 @@ public final class ScenarioCommand extends Subcommand {
     if (without.getValue() != null || Options.isSet(story) || (isRead && !report.json())) {
       return files.tell(report, lesson, without.getValue(), new JsonObject());
     }
-    ExitCode code;
+    SimulatedScript.Ending ending;
     try (PrintStream lines = files.openTrace()) {
       RunObservers observers =
           RunObservers.of(lines == null ? null : lines::println, PageFile.events(recorded));
-      code = new SimulatedScript(lesson.source(), lesson.script()).run(report, observers);
+      ending = new SimulatedScript(lesson.source(), lesson.script()).run(report, observers);
     }
+    ExitCode code = ending.code();
     if (recorded != null && (code == ExitCode.DONE || recorded.hasEvents())) {
       String file = String.valueOf(Path.of(lesson.source()).getFileName());
       String title = BuiltInScenarios.title(lesson.script(), file);
-      return report.finish(code, () -> recorded.write(title));
+      return report.finish(code, () -> recorded.write(title, ending.failure()));
     }
     return code;
   }

@@ -48,7 +48,7 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
       page.writeHtml(comparison(lesson, story, harm));
     } else if (page != null && !story.events().isEmpty()) {
       story.events().forEach(page.listener());
-      page.write(story.title());
+      page.write(story.title(), story.failure() == null ? null : story.failure().text());
     }
     if (harm != null) {
       json.putAll(StoryText.json(harm));

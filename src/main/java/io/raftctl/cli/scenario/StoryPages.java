@@ -44,6 +44,7 @@ final class StoryPages {
     Report quiet =
         new Report(report.console().writing(nowhere, report.console().err()), report.json());
     return new SimulatedScript(story.name(), story.text())
-        .run(quiet, RunObservers.of(null, PageFile.events(page)));
+        .run(quiet, RunObservers.of(null, PageFile.events(page)))
+        .code();
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.cli.simulate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.cli.page.PageFile;
+import io.raftctl.lab.simulation.SimulationFailure;
 import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.observers.RunObservers;
@@ -63,8 +64,14 @@ final class RunFiles {
   ///
   /// @param startMicros the simulated time of all seeds before it
   /// @param endMicros the simulated time of all seeds including it
+  /// @param failure null if the seed has passed
   /// @throws IOException if a file cannot be written
-  void ended(long seed, RunObservers observers, long startMicros, long endMicros)
+  void ended(
+      long seed,
+      RunObservers observers,
+      long startMicros,
+      long endMicros,
+      @Nullable SimulationFailure failure)
       throws IOException {
     if (history != null) {
       String prefix = alone ? "" : seed + "/";
@@ -73,7 +80,7 @@ final class RunFiles {
     check(trace);
     check(history);
     if (page != null) {
-      page.write("Simulated cluster, seed " + seed);
+      page.write("Simulated cluster, seed " + seed, failure == null ? null : failure.violation());
     }
   }
 

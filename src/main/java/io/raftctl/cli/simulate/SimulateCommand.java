@@ -201,7 +201,7 @@ public final class SimulateCommand extends Subcommand {
           failure = broken;
         }
         try {
-          records.ended(next, observers, startMicros, totals.simulatedMicros());
+          records.ended(next, observers, startMicros, totals.simulatedMicros(), failure);
         } catch (IOException e) {
           unwritten = e; // Reported after a failure of the seed.
         }

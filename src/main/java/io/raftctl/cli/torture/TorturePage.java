@@ -40,6 +40,7 @@ record TorturePage(
                 "Torture, seed %d, workload %s".formatted(plan.seed(), plan.workload().word()))
             .and("verdict", verdict())
             .and("broken", !(result instanceof TortureResult.Passed))
+            .and("warnings", TortureReport.withoutEffect(rounds))
             .and("end", micros(endNanos))
             .and("marks", marks())
             .and("injected", faults.stream().map(TorturePage::fault).toList())

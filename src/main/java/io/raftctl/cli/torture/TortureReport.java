@@ -130,7 +130,7 @@ final class TortureReport implements RoundListener {
   }
 
   private void printPassed() {
-    withoutEffect().forEach(report::line);
+    withoutEffect(rounds).forEach(report::line);
     String count = rounds.size() + (rounds.size() == 1 ? " round" : " rounds");
     report.line(
         "seed %d, %s, %s: nothing lost, nothing applied twice"
@@ -192,9 +192,11 @@ final class TortureReport implements RoundListener {
   }
 
   /// A line for each fault that never had an effect.
-  private List<String> withoutEffect() {
-    return plan.faults().stream()
-        .filter(fault -> !roundsOf(fault).isEmpty() && effects(roundsOf(fault)) == 0)
+  static List<String> withoutEffect(List<Round> rounds) {
+    return rounds.stream()
+        .map(Round::fault)
+        .distinct()
+        .filter(fault -> rounds.stream().allMatch(it -> it.fault() != fault || it.effects() == 0))
         .map(fault -> fault.word() + " never had an effect, so its rounds prove nothing")
         .toList();
   }

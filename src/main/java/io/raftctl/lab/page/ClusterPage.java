@@ -3,12 +3,14 @@ package io.raftctl.lab.page;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.JsonData;
+import io.raftctl.api.Viewer;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.EventJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A page that shows a cluster at work: its nodes, messages and logs.
 ///
@@ -22,14 +24,17 @@ public final class ClusterPage implements Consumer<Event> {
           "cluster/page.html",
           "cluster/texts.json",
           "cluster/basics.js",
+          "cluster/quorum.js",
           "cluster/run.js",
           "cluster/sentences.js",
           "cluster/stage.js",
           "cluster/logs.js",
+          "cluster/keys.js",
           "cluster/card.js",
           "cluster/messages.js",
           "cluster/timeline.js",
           "cluster/player.js",
+          "cluster/links.js",
           "cluster/live.js",
           "cluster/acting.js",
           "cluster/start.js");
@@ -67,6 +72,11 @@ public final class ClusterPage implements Consumer<Event> {
     return html(PARTS, JsonData.of("title", title));
   }
 
+  /// The same for a run that has ended with this failure; null if it has passed.
+  public String html(String title, @Nullable String failure) {
+    return html(PARTS, JsonData.of("title", title).and("failure", failure));
+  }
+
   /// The page with all events so far and the results of a run of `torture`, as HTML.
   ///
   /// @param results has the field `title`, and those that `torture.js` reads
@@ -92,14 +102,17 @@ public final class ClusterPage implements Consumer<Event> {
 
   /// A page that follows `/v1/events` of the server that it came from, as HTML.
   ///
-  /// @param faults whether its reader may cut links
+  /// @param faults whether the nodes let links be cut
   /// @param processes whether its reader may kill, pause and start nodes, by `/v1/process`
   /// @param timeout the time limit of a write
-  public static String live(String title, boolean faults, boolean processes, Duration timeout) {
+  public static String live(
+      String title, Viewer viewer, boolean faults, boolean processes, Duration timeout) {
     JsonObject data = new JsonObject();
     data.put("title", title);
     data.put("stream", "v1/events");
-    data.put("faults", faults);
+    data.put("readOnly", !viewer.mayWrite());
+    data.put("signedIn", viewer.isSignedIn());
+    data.put("faults", faults && viewer.mayBreak());
     data.put("processes", processes);
     data.put("timeoutMillis", timeout.toMillis());
     return DataPage.of(PARTS, JsonWriter.string(data), true);

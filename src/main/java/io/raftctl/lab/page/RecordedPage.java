@@ -49,6 +49,9 @@ public final class RecordedPage {
       }
       events.add(parser.parse(object));
     }
+    if (!events.isEmpty() && data.getLong("end") > events.getLast().atMicros()) {
+      events.add(new Event(data.getLong("end"), null, null, null)); // The page's clock ends there.
+    }
     return events;
   }
 

@@ -52,6 +52,7 @@ public final class ScriptRunner {
   private String name = "";
 
   private @Nullable Ran last;
+  private @Nullable String failure;
 
   /// A line that has run, and its result.
   ///
@@ -96,7 +97,7 @@ public final class ScriptRunner {
         String complaint = complaint(words);
         if (!complaint.isEmpty()) {
           transcript.release(err);
-          err.println("raftctl: " + place(number) + ": " + line.strip() + ": " + complaint);
+          fail(place(number) + ": " + line.strip() + ": " + complaint);
           return 1;
         }
         continue;
@@ -235,9 +236,18 @@ public final class ScriptRunner {
       return 0;
     }
     transcript.release(err);
-    err.printf(
-        "raftctl: %s ended with exit code %s: %s%n", place(last.number), last.exitCode, last.line);
+    fail("%s ended with exit code %s: %s".formatted(place(last.number), last.exitCode, last.line));
     return last.exitCode;
+  }
+
+  private void fail(String reason) {
+    failure = reason;
+    err.println("raftctl: " + reason);
+  }
+
+  /// The line that has failed, with the cause; null if none has.
+  public @Nullable String failure() {
+    return failure;
   }
 
   private String place(int number) {

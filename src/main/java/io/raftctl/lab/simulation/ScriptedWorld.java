@@ -297,7 +297,8 @@ public final class ScriptedWorld {
     reports.removeIf(report -> !members.contains(new NodeId(report.id())));
     TreeSet<String> voters = new TreeSet<>();
     members.voters().forEach(voter -> voters.add(voter.value()));
-    return new Observation(voters, reports);
+    List<String> oldVoters = members.outgoing().stream().map(NodeId::value).toList();
+    return new Observation(voters, oldVoters, reports, new TreeSet<>());
   }
 
   /// The leader by [Observation#leader()].

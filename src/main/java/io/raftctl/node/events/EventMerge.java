@@ -73,7 +73,31 @@ public final class EventMerge {
 
   /// Adds the next event of a node.
   public void add(String node, JsonObject event) {
+    if ("starts".equals(event.getString("what")) && event.getLong("at") > afterMicros) {
+      noteLostEvents(node); // They have ended with the earlier process.
+    }
     source(node).waiting.add(event);
+  }
+
+  /// Makes the state of a node unknown from the reader's last event on, unless the node has already
+  /// reported something.
+  public void noteLostEvents(String node) {
+    Source source = source(node);
+    if (afterMicros > 0 && source.taken == 0 && source.waiting.isEmpty()) {
+      source.waiting.add(unknown(node, afterMicros + 1));
+    }
+  }
+
+  /// The event after which the state of a node is unknown.
+  public static JsonObject unknown(String node, long atMicros) {
+    JsonObject now =
+        JsonData.of("up", false)
+            .and("paused", false)
+            .and("unrecorded", true)
+            .and("obstacle", Obstacle.UNKNOWN.word())
+            .and("cut", new JsonArray())
+            .and("ignored", new JsonArray());
+    return JsonData.of("at", atMicros).and("node", node).and("now", now);
   }
 
   /// The number of events of a node that wait.

@@ -6,11 +6,13 @@ import io.raftctl.node.events.Event.Occurrence;
 import io.raftctl.node.events.NodeState.Timeout;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads events from the objects of [EventJson], in their order. One instance reads one recording.
@@ -74,9 +76,22 @@ public final class EventParser {
         now.has("obstacle")
             ? constant(Obstacle.values(), now.getString("obstacle"))
             : old.obstacle(),
-        ids(now, "voters", old.voters()),
+        members(now, old.members()),
         new NodeState.Links(
             ids(now, "cut", old.links().cut()), ids(now, "ignored", old.links().ignored())));
+  }
+
+  private static Configuration members(JsonObject now, Configuration old) {
+    if (Stream.of("voters", "oldVoters", "newVoters", "learners").noneMatch(now::has)) {
+      return old;
+    }
+    List<NodeId> outgoing = ids(now, "oldVoters", List.copyOf(old.outgoing()));
+    return Configuration.of(
+        outgoing.isEmpty()
+            ? ids(now, "voters", List.copyOf(old.allVoters()))
+            : ids(now, "newVoters", List.copyOf(old.voters())),
+        outgoing,
+        ids(now, "learners", List.copyOf(old.learners())));
   }
 
   /// 0 if there is no timeout.

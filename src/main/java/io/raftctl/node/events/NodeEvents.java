@@ -30,7 +30,7 @@ public final class NodeEvents {
   private final Consumer<Event> listener;
   private NodeState reported = NodeState.NEW;
 
-  /// The configuration from which `reported` has its voters.
+  /// The configuration from which `reported` has its members.
   private Configuration members = Configuration.EMPTY;
 
   /// Null while the node is down.
@@ -142,17 +142,18 @@ public final class NodeEvents {
         || (reported.role().campaigns() && !raft.votes().equals(reported.election().votes()));
   }
 
-  /// The reason why the node takes no writes, or null. The first one counts if there are several.
+  /// The reason why the node takes no writes, or null. Of several, one counts with which it
+  /// confirms no entries.
   private @Nullable Obstacle obstacle(NodeLoop running) {
     Raft raft = running.raft();
-    if (raft.isDamaged()) {
-      return Obstacle.DAMAGE;
-    }
     if (raft.awaitedTerms() != null) {
       return Obstacle.VOTE;
     }
     if (running.isDiskFull()) {
       return Obstacle.DISK;
+    }
+    if (raft.isDamaged()) {
+      return Obstacle.DAMAGE;
     }
     return running.isMemoryFull() ? Obstacle.MEMORY : programFails ? Obstacle.PROGRAM : null;
   }
@@ -256,7 +257,12 @@ public final class NodeEvents {
   /// The state of the running node. It shares unchanged lists with the last state.
   private NodeState state(NodeLoop running, long nowMicros) {
     Raft raft = running.raft();
-    members = raft.members();
+    Configuration latest = raft.members();
+    Configuration shown =
+        latest.equals(members)
+            ? reported.members()
+            : Configuration.of(latest.voters(), latest.outgoing(), latest.learners());
+    members = latest;
     return new NodeState(
         new NodeState.ProcessState(reported.process().up(), reported.process().paused()),
         raft.role(),
@@ -272,7 +278,7 @@ public final class NodeEvents {
         peers(raft),
         false,
         obstacle(running),
-        List.copyOf(members.allVoters()),
+        shown,
         new NodeState.Links(reported.links().cut(), reported.links().ignored()));
   }
 

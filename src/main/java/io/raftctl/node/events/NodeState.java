@@ -2,6 +2,7 @@ package io.raftctl.node.events;
 
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unrecorded whether the log and the timeout may have changed after this state without an
 ///   event. Real nodes report them only to readers
 /// @param obstacle the reason why this node takes no writes, or null
-/// @param voters the voters by the last configuration in the log; old and new ones if it is joint
+/// @param members the voters and learners by the last configuration in the log
 public record NodeState(
     ProcessState process,
     NodeRole role,
@@ -23,7 +24,7 @@ public record NodeState(
     List<Peer> peers,
     boolean unrecorded,
     @Nullable Obstacle obstacle,
-    List<NodeId> voters,
+    Configuration members,
     Links links) {
   /// More terms are of no use to a reader, and each state would keep them.
   static final int TERMS_MAX = 64;
@@ -40,7 +41,7 @@ public record NodeState(
           List.of(),
           false,
           null,
-          List.of(),
+          Configuration.EMPTY,
           new Links(List.of(), List.of()));
 
   /// @param up whether the process runs. If not, the state is that from before its end, except that
@@ -85,6 +86,11 @@ public record NodeState(
     return process.up && !process.paused;
   }
 
+  /// Whether the node does not answer, for this reason.
+  public boolean isSilentFor(Obstacle reason) {
+    return !process.up && obstacle == reason;
+  }
+
   /// The term of the entry at `index`; 0 if the log does not have the entry, or if `termStarts` no
   /// longer contains its term.
   public long termAt(long index) {
@@ -122,7 +128,7 @@ public record NodeState(
   private NodeState copy(
       ProcessState process, Timeout timeout, Log log, boolean unrecorded, Links links) {
     return new NodeState(
-        process, role, term, election, timeout, log, peers, unrecorded, obstacle, voters, links);
+        process, role, term, election, timeout, log, peers, unrecorded, obstacle, members, links);
   }
 
   /// Whether at most the log, indexes and timeouts differ.
@@ -133,7 +139,7 @@ public record NodeState(
         && election.equals(other.election)
         && unrecorded == other.unrecorded
         && obstacle == other.obstacle
-        && voters.equals(other.voters)
+        && members.equals(other.members)
         && links.equals(other.links);
   }
 }

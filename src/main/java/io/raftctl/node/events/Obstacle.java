@@ -13,7 +13,9 @@ public enum Obstacle {
   /// The program that is its state machine does not run, or does not answer.
   PROGRAM,
   /// The reader of the events cannot reach it. It may run.
-  NETWORK;
+  NETWORK,
+  /// The reader has no events of it for this time. It may be in any state.
+  UNKNOWN;
 
   /// The name in the events.
   public String word() {

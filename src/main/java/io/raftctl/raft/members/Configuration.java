@@ -1,9 +1,11 @@
 package io.raftctl.raft.members;
 
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.quorum.Voters;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -84,10 +86,16 @@ public record Configuration(
 
   /// A configuration with voters only, of a cluster that writes the first formats.
   public static Configuration of(Collection<NodeId> voters) {
+    return of(voters, List.of(), List.of());
+  }
+
+  /// The same with outgoing voters and learners.
+  public static Configuration of(
+      Collection<NodeId> voters, Collection<NodeId> outgoing, Collection<NodeId> learners) {
     return new Configuration(
         new TreeSet<>(voters),
-        new TreeSet<>(),
-        new TreeSet<>(),
+        new TreeSet<>(outgoing),
+        new TreeSet<>(learners),
         new TreeSet<>(),
         new TreeSet<>(),
         new TreeMap<>(),
@@ -236,16 +244,11 @@ public record Configuration(
 
   /// Whether the nodes for which `agrees` holds are a majority. Without voters there is none.
   public boolean hasQuorum(Predicate<NodeId> agrees) {
-    return majority(voters, agrees) && (!joint() || majority(outgoing, agrees));
+    return voting().hasQuorum(agrees);
   }
 
-  private static boolean majority(SortedSet<NodeId> nodes, Predicate<NodeId> agrees) {
-    // A loop instead of a stream, because a leader calls this with every tick and every answer.
-    int count = 0;
-    for (NodeId node : nodes) {
-      count += agrees.test(node) ? 1 : 0;
-    }
-    return count > nodes.size() / 2;
+  public Voters<NodeId> voting() {
+    return new Voters<>(voters, outgoing);
   }
 
   /// The highest number that a majority has reached. In a joint configuration, both majorities must

@@ -47,6 +47,13 @@ final class ClusterEvents {
   /// If a node answers late, only its events of this last period are read.
   private static final long MISSED_MICROS_MAX = 10_000_000;
 
+  /// If a reader comes back within this time, a node that does not answer has not run meanwhile.
+  private static final long SHORT_ABSENCE_MICROS = 2_000_000;
+
+  /// A starting node accepts connections before it answers. It counts as paused only after so many
+  /// requests without an answer, which take ten seconds.
+  private static final int STARTING_SILENCES_MAX = 4;
+
   private final Supplier<? extends SortedMap<NodeId, Address>> nodes;
   private final BiFunction<NodeId, Address, EventSource> connect;
   private final BooleanSupplier isCutOff;
@@ -157,7 +164,9 @@ final class ClusterEvents {
     /// Connections are refused.
     DOWN("crashes"),
     /// Anything else, such as lost packets or a wrong certificate. The node may run.
-    UNREACHED(null);
+    UNREACHED(null),
+    /// This process is cut off itself.
+    UNKNOWN(null);
 
     /// The event of a node that has answered before; null if only its state is reported.
     final @Nullable String what;
@@ -186,6 +195,9 @@ final class ClusterEvents {
     /// The failures since the node last answered. Only the thread that reads the node uses this
     /// field.
     int failures;
+
+    /// The last of these failures that were silences. The same thread uses this field.
+    int silences;
 
     Reading(NodeId node, Address address) {
       this.node = node;
@@ -250,6 +262,7 @@ final class ClusterEvents {
         }
         failure = null;
         failures = 0;
+        silences = 0;
         answeredNanos = System.nanoTime();
       }
     }
@@ -280,14 +293,18 @@ final class ClusterEvents {
     /// @return whether to try again
     private boolean fails(Failure how) throws InterruptedException {
       failures++;
+      silences = how == Failure.PAUSED ? silences + 1 : 0;
       boolean isFirst = failures == 1 && how != Failure.PAUSED;
       synchronized (ClusterEvents.this) {
         if (isOver()) {
           return false;
         }
-        if (!isFirst && how != failure && !isCutOff.getAsBoolean()) {
-          report(hasAnswered ? how.what : null, how);
-          failure = how;
+        Failure shown = isCutOff.getAsBoolean() ? Failure.UNKNOWN : how;
+        boolean mayBeStarting =
+            shown == Failure.PAUSED && failure != null && silences < STARTING_SILENCES_MAX;
+        if (!isFirst && shown != failure && !mayBeStarting) {
+          report(hasAnswered ? shown.what : null, shown);
+          failure = shown;
         }
       }
       Thread.sleep(isFirst ? FIRST_RETRY_MILLIS : RETRY_MILLIS);
@@ -299,8 +316,16 @@ final class ClusterEvents {
     /// @param what null if only the state is known
     /// @param how null if the node answers again
     private void report(@Nullable String what, @Nullable Failure how) {
+      if (startMicros - request.afterMicros() > SHORT_ABSENCE_MICROS) {
+        merge.noteLostEvents(node.value());
+      }
+      long atMicros = hasAnswered ? clockMicros.getAsLong() : startMicros;
+      if (how == Failure.UNKNOWN) {
+        merge.add(node.value(), EventMerge.unknown(node.value(), atMicros));
+        return;
+      }
       JsonObject event = new JsonObject();
-      event.put("at", hasAnswered ? clockMicros.getAsLong() : startMicros);
+      event.put("at", atMicros);
       event.put("node", node.value());
       if (what != null) {
         event.put("what", what);

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,9 @@ final class RemoteEvents implements EventSource {
         sink.begins();
         read(answer, new ClockOffset(askedMicros, roundTripNanos / 1000), sink);
       }
+    } catch (SocketTimeoutException silence) {
+      requireReachableHost();
+      throw silence;
     } finally {
       open.disconnect();
     }
@@ -102,6 +107,15 @@ final class RemoteEvents implements EventSource {
       if (READ_TIMEOUT.equals(e.getMessage())) {
         throw e;
       }
+      throw new IOException("the host does not answer", e);
+    }
+  }
+
+  /// A connection also falls silent if its packets are lost.
+  private void requireReachableHost() throws IOException {
+    try (Socket probe = new Socket()) {
+      probe.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
+    } catch (SocketTimeoutException e) {
       throw new IOException("the host does not answer", e);
     }
   }

@@ -3,6 +3,7 @@ package io.raftctl.server.routes;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.Tokens;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
@@ -15,6 +16,7 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 
@@ -61,6 +63,7 @@ public final class AppliedKeys {
   private static JsonObject json(KeyValue pair) {
     String value = pair.isLarge() ? "(" + pair.valueLength() + " bytes)" : shortened(pair.value());
     return JsonData.of("key", shortened(pair.key()))
+        .and("keyHash", HexFormat.of().formatHex(Tokens.sha256().digest(pair.key().shared()), 0, 8))
         .and("value", value)
         .and("revision", pair.modRevision());
   }

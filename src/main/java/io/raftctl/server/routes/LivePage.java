@@ -1,5 +1,6 @@
 package io.raftctl.server.routes;
 
+import io.raftctl.api.Viewer;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.http.RouteRequest;
@@ -9,22 +10,22 @@ import io.raftctl.server.live.LiveEvents;
 import io.raftctl.service.RequestException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /// The page that shows the cluster at work, and the events for it.
 public final class LivePage {
-  private final Supplier<String> html;
+  private final Function<Viewer, String> html;
   private final LiveEvents events;
 
-  public LivePage(Supplier<String> html, LiveEvents events) {
+  public LivePage(Function<Viewer, String> html, LiveEvents events) {
     this.html = html;
     this.events = events;
   }
 
   /// Answers `GET /`.
-  public RouteResponse page() {
-
-    return new RouteResponse(200, RouteResponse.HTML, html.get().getBytes(StandardCharsets.UTF_8));
+  public RouteResponse page(Viewer viewer) {
+    return new RouteResponse(
+        200, RouteResponse.HTML, html.apply(viewer).getBytes(StandardCharsets.UTF_8));
   }
 
   /// Answers `GET /v1/events`. A browser that lost the connection names the last event that it has.

@@ -1,6 +1,7 @@
 package io.raftctl.server.routes;
 
-import java.util.function.Supplier;
+import io.raftctl.api.Viewer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// The HTML of a node's port for operators. It comes from the command line, because the store
@@ -8,4 +9,4 @@ import java.util.function.UnaryOperator;
 ///
 /// @param live the page that shows the cluster
 /// @param login the form for a token, from the reason why the last token was refused
-public record Pages(Supplier<String> live, UnaryOperator<String> login) {}
+public record Pages(Function<Viewer, String> live, UnaryOperator<String> login) {}

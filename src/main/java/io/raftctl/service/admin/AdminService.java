@@ -15,6 +15,7 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
@@ -96,9 +97,12 @@ public final class AdminService {
     Map<String, String> addresses = new LinkedHashMap<>();
     served.members().forEach((node, address) -> addresses.put(node.value(), address.toString()));
     // While this node loads its data, it knows only the addresses of the members.
-    List<String> voters = LocalMember.texts(served.node().status().members().voters());
+    Configuration members = served.node().status().members();
+    List<String> voters = LocalMember.texts(members.voters());
     TreeSet<String> voting = new TreeSet<>(voters.isEmpty() ? addresses.keySet() : voters);
-    return ClusterStatus.of(served.cluster(), addresses, new Observation(voting, reports, silent));
+    Observation seen =
+        new Observation(voting, LocalMember.texts(members.outgoing()), reports, silent);
+    return ClusterStatus.of(served.cluster(), addresses, seen);
   }
 
   private CompletableFuture<Void> askAll(

@@ -29,6 +29,13 @@ const write = (target, text) => {
   if (target.textContent !== text) target.textContent = text;
 };
 
+/** A text in at most so many characters, as a reader counts them: an emoji is one. */
+function shortened(text, limit) {
+  if (text.length <= limit) return text;
+  const characters = Array.from(new Intl.Segmenter().segment(text.slice(0, 20 * limit)), it => it.segment);
+  return characters.length > limit ? characters.slice(0, limit - 1).join('') + '…' : text;
+}
+
 const clamp = (value, min, max) => Math.max(min, Math.min(max, value));
 
 /** The colour of a term, and that of text on it. */

@@ -81,6 +81,17 @@ class ExplainCommandTest {
         .doesNotContain("are needed");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"0.500 s", "0.500 s of 3.100 s", "#t=0.500000", "x.html#on=n1&t=0.5&event=a"})
+  void timeIsAcceptedAsThePageShowsIt(String time) {
+    Shell shell = new Shell(InputStream.nullInputStream(), Map.of(), folder);
+
+    assertThat(shell.run("explain", "--from", "stale-leader.html", "--at", time).out())
+        .contains("none leads")
+        .isEqualTo(run("explain --from stale-leader.html --at 500ms").out());
+  }
+
   /// Nodes forget their commit index when they restart.
   @Test
   void entryStaysCommittedWhenAllNodesRestart() throws IOException {

@@ -130,6 +130,15 @@ class LessonBrowserTest {
     browser.awaitText("h1", "Learn Raft");
   }
 
+  @Test
+  void linkLeadsToItsMomentOfALesson() {
+    run(ExitCode.DONE, "learn", "--pages", "course");
+    browser.open(
+        folder.resolve("course/" + Course.NAMES.getFirst() + ".html").toUri() + "#t=0.100000");
+
+    browser.awaitText("#clock", "0.1000 s of");
+  }
+
   /// Reads a page to its end, and compares its texts with those for the terminal.
   private static void play(PlayedLesson played, boolean isRight) {
     Lesson lesson = played.lesson();

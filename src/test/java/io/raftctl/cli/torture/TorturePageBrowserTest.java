@@ -184,6 +184,29 @@ class TorturePageBrowserTest {
   }
 
   @Test
+  void faultWithoutAnEffectHasAWarning() throws Exception {
+    Span span = new Span(10 * SECOND, 18 * SECOND);
+    Round idle =
+        new Round(
+            1,
+            Fault.KILL,
+            "killed 2",
+            0,
+            span,
+            span,
+            span,
+            new Tally(100, 0, 0),
+            40,
+            1,
+            Duration.ofSeconds(9));
+    try (Browser browser = Browser.start()) {
+      open(browser, List.of(idle), new TortureResult.Passed(), nodes());
+      browser.awaitText(
+          "#result .failure", "Kill never had an effect, so its rounds prove nothing.");
+    }
+  }
+
+  @Test
   void reportWithoutEventsSaysSo() throws Exception {
     try (Browser browser = Browser.start()) {
       open(

@@ -77,10 +77,56 @@ class LivePageBrowserTest {
       browser.press("l");
       browser.awaitText("#sentence", "The connection to the node is lost");
       Await.until("another node leads", () -> isWritten(cluster));
+      long outageMicros = System.currentTimeMillis() * 1000;
 
       cluster.start("1");
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
       browser.awaitText("#logs", "x=9"); // This entry is from the time without a connection.
+
+      browser.run("jump(arguments[0] - run.origin, {})", outageMicros);
+      browser.press("1");
+      browser.awaitText("#card h2", "Node 1: unknown");
+      browser.awaitText("#sentence", "There are no events of node 1 for this moment");
+      assertThat(browser.run("return document.querySelectorAll('#bodies .leader').length < 2"))
+          .isEqualTo(true);
+    }
+  }
+
+  /// The last health report is still that of the election when the new leader appears.
+  @Test
+  void headlineGoesFromTheElectionToWorkingWrites(@TempDir Path folder) throws Exception {
+    try (ServedCluster cluster = new ServedCluster(folder, ELECTION_TIMEOUT);
+        Browser browser = Browser.start()) {
+      browser.open("http://" + cluster.http("1") + "/");
+      browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
+      submit(browser, "put x 1");
+      browser.awaitText("#answer", "OK");
+      record(browser, "#sentence");
+
+      browser.press("b");
+      browser.awaitText("#sentence", "writes wait for an election");
+      browser.awaitText("#card .main", "is the leader of term");
+      browser.awaitText("#findings", "blocked on request");
+      browser.awaitText("#sentence", "2 of 3 nodes are connected: writes work");
+
+      assertThat(recorded(browser)).noneMatch(it -> it.contains("Writes do not work"));
+    }
+  }
+
+  @Test
+  void healthyClusterHasNoStaleValues(@TempDir Path folder) throws Exception {
+    try (ServedCluster cluster = new ServedCluster(folder, ELECTION_TIMEOUT);
+        Browser browser = Browser.start()) {
+      browser.open("http://" + cluster.http("1") + "/");
+      browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
+      record(browser, "#stored .stale");
+
+      for (int value = 100; value < 106; value++) {
+        submit(browser, "put x " + value);
+        browser.awaitText("#stored tr:last-child", "" + value);
+      }
+
+      assertThat(recorded(browser)).isEmpty();
     }
   }
 
@@ -131,6 +177,22 @@ class LivePageBrowserTest {
       browser.awaitText("#answer", "“get a”: 1");
       assertThat(browser.run("return byId('command').value")).isEqualTo("get a");
     }
+  }
+
+  /// Collects all texts that the elements of a selector have from now on.
+  private static void record(Browser browser, String selector) {
+    browser.run(
+        """
+        window.texts = new Set();
+        const note = () =>
+          document.querySelectorAll(arguments[0]).forEach(it => texts.add(it.textContent));
+        new MutationObserver(note).observe(document.body, {subtree: true, childList: true});
+        """,
+        selector);
+  }
+
+  private static List<String> recorded(Browser browser) {
+    return ((List<?>) browser.run("return [...texts]")).stream().map(String::valueOf).toList();
   }
 
   private static boolean isWritten(ServedCluster cluster) throws Exception {

@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.Viewer;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.page.LoginPage;
 import io.raftctl.server.http.HttpPort;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 
 /// The page of a running cluster, with events and answers that the test chooses.
@@ -59,6 +61,7 @@ class ScriptedPageBrowserTest {
   /// Whether the token of the reader was revoked.
   private volatile boolean isRevoked;
 
+  private volatile Viewer viewer = Viewer.OWNER;
   private volatile Map<String, Object> health = Map.of();
 
   /// The number of open streams.
@@ -78,7 +81,7 @@ class ScriptedPageBrowserTest {
                 case "GET /" ->
                     isRevoked
                         ? page(403, LoginPage.html(""))
-                        : page(200, ClusterPage.live("test", false, false, TIMEOUT));
+                        : page(200, ClusterPage.live("test", viewer, false, false, TIMEOUT));
                 case "GET /v1/events" ->
                     RouteResponse.streamed(200, "text/event-stream", this::writeEvents);
                 case "GET /v1/health" -> RouteResponse.ok(health);
@@ -313,6 +316,42 @@ class ScriptedPageBrowserTest {
       browser.awaitText("#findings", "Disarm it.");
       health = Map.of();
       browser.awaitText("#sentence", "writes work");
+    }
+  }
+
+  @Test
+  void readerCannotWriteAndCanSignOut() {
+    viewer = new Viewer(false, false, true);
+    try (Browser browser = Browser.start()) {
+      browser.open("http://127.0.0.1:" + port.port() + "/");
+      browser.awaitText("#sentence", "writes work");
+      assertThat(browser.run("return byId('send').disabled")).isEqualTo(true);
+
+      browser.driver().findElement(By.xpath("//button[.='Sign out']")).click();
+      Await.until("the page signs out", () -> writes.equals(List.of("sign-out=")));
+    }
+  }
+
+  @Test
+  void secondLinkInTheSameTabIsFollowed() {
+    try (Browser browser = Browser.start()) {
+      for (int seconds : new int[] {90, 30}) {
+        browser.open("http://127.0.0.1:%d/#t=%.6f".formatted(port.port(), start / 1e6 + seconds));
+        browser.awaitText("#bodies", seconds < 60 ? "term 1" : "term 2");
+      }
+    }
+  }
+
+  @Test
+  void longCommandDoesNotWidenThePage() {
+    try (Browser browser = Browser.start()) {
+      browser.open("http://127.0.0.1:" + port.port() + "/");
+      browser.awaitText("#sentence", "writes work");
+      browser.run("submit('put big ' + '😀'.repeat(2000))");
+      browser.awaitText("#answer", "😀…” to node 1");
+
+      assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
+          .isEqualTo(true);
     }
   }
 }

@@ -111,7 +111,7 @@ class RouterTest {
             .apply(2, new AccessChange.CreateToken(tokenOf(limited, "app/")))
             .table();
     AccessControl access = TestAccess.of(node, true);
-    Login login = new Login(access, () -> HttpProblems.line(200, "the page"), LoginPage::html);
+    Login login = new Login(access, _ -> HttpProblems.line(200, "the page"), LoginPage::html);
     routes =
         new Router(
             table(login),
@@ -175,6 +175,15 @@ class RouterTest {
                 assertThat(cookie)
                     .startsWith("raftctl-token=" + token + ";")
                     .contains("; Secure; HttpOnly; SameSite=Strict"));
+  }
+
+  @Test
+  void signingOutDeletesTheCookie() {
+    RouteResponse answer = ask(HttpMethod.POST, "/", null, "sign-out=");
+
+    assertThat(answer.headers().get("Set-Cookie"))
+        .startsWith("raftctl-token=;")
+        .endsWith("Max-Age=0");
   }
 
   /// A node that has just started may not know the token yet.

@@ -5,17 +5,21 @@ import static io.raftctl.lab.page.explanation.Texts.say;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.quorum.Voters;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Which nodes are connected, whether writes work, and why: the headline of the page.
 final class AboutCluster {
   private AboutCluster() {}
 
   static Explanation of(ClusterSummary cluster) {
-    if (cluster.voters().isEmpty()) {
+    if (cluster.members().voters().isEmpty()) {
       return new Explanation(say("nothing").text(), List.of()); // No node knows the members yet.
     }
     Sentence headline = cluster.silent().isEmpty() ? headline(cluster) : unrecorded(cluster);
@@ -31,7 +35,7 @@ final class AboutCluster {
   }
 
   private static Sentence headline(ClusterSummary cluster) {
-    int all = cluster.voters().size();
+    int all = cluster.members().allVoters().size();
     int held = cluster.reach().size();
     int spare = cluster.spare();
     String few;
@@ -40,24 +44,27 @@ final class AboutCluster {
     } else if (held == all) {
       few = all > 2 ? "all" : "both";
     } else {
-      few = held < 2 ? "none" : held < cluster.need() ? "few" : "most";
+      few = held < 2 ? "none" : cluster.isQuorumConnected() ? "most" : "few";
     }
     String name;
     if (cluster.refusesWrites()) {
       name = "refused";
-    } else if (held < cluster.need()) {
-      name = all < 2 ? "down" : "lost";
+    } else if (!cluster.isQuorumConnected()) {
+      name = cluster.members().joint() ? "lost.joint" : all < 2 ? "down" : "lost";
     } else if (cluster.leader() == null) {
       name = "election";
     } else if (spare > 0) {
       name = "spare";
-    } else if (cluster.confirming() > cluster.need()) {
+    } else if (cluster.spareFollowers() > 0) {
       name = "leader"; // The leader can lose a follower, but no follower can replace the leader.
     } else {
       name = all < 2 ? "works" : "last";
     }
-    String connected = Texts.phrase("connected." + few, Map.of("all", all, "held", held));
-    Map<String, ?> values = Map.of("connected", connected, "need", cluster.need(), "spare", spare);
+    int need = Voters.majorityOf(cluster.members().voters());
+    Map<String, Object> values =
+        new TreeMap<>(
+            Map.of("all", all, "held", held, "noun", cluster.noun(), "need", need, "spare", spare));
+    values.put("connected", Texts.phrase("connected." + few, values));
     return say("headline." + name, values);
   }
 
@@ -69,18 +76,21 @@ final class AboutCluster {
     } else if (cluster.silent().isEmpty() && !cluster.refusesWrites()) {
       reasons.add(election(cluster));
     }
-    for (Obstacle obstacle : Obstacle.values()) {
+    Configuration members = cluster.members();
+    if (members.joint()) {
+      reasons.add(say("cluster.joint", Map.of("old", members.outgoing(), "new", members.voters())));
+    }
+    for (Obstacle obstacle : EnumSet.range(Obstacle.DISK, Obstacle.NETWORK)) {
       addFault(reasons, obstacle.word(), cluster.nodes(it -> has(obstacle, it)));
     }
-    addFault(
-        reasons, "down", cluster.nodes(it -> !it.process().up() && !has(Obstacle.NETWORK, it)));
+    addFault(reasons, "down", cluster.nodes(AboutNode::isDown));
     addFault(reasons, "paused", cluster.nodes(it -> it.process().up() && it.process().paused()));
     String cut = CutLinks.of(cluster.all());
     if (!cut.isEmpty()) {
       reasons.add(say("cut", Map.of("links", cut)));
     }
     for (NodeId node : cluster.nodes(it -> it.leads() && it.answers())) {
-      if (!node.equals(cluster.leader())) {
+      if (!node.equals(cluster.leader()) && cluster.isCertainOfLeader()) {
         reasons.add(say("cluster.stale", Map.of("node", node, "term", cluster.state(node).term())));
       }
     }
@@ -108,6 +118,9 @@ final class AboutCluster {
     if (count <= 0) {
       return say("cluster.done", Map.of("node", leader, "term", state.term()));
     }
+    if (state.termAt(commit + 1) < state.term()) { // An earlier leader may have committed it.
+      return say("cluster.begun", Map.of("node", leader, "term", state.term()));
+    }
     String entries = Texts.upper(Texts.range(commit + 1, state.log().last()));
     return say(
         "cluster.open",
@@ -123,13 +136,16 @@ final class AboutCluster {
             .filter(it -> cluster.state(it).timeout().dueMicros() > 0)
             .min(Comparator.comparingLong(it -> cluster.state(it).timeout().dueMicros()))
             .orElse(null);
-    if (next == null || cluster.reach().size() < cluster.need()) {
+    if (!cluster.isQuorumConnected()) {
       return say("cluster.lost");
     }
     List<NodeId> asking =
         cluster.reach().stream().filter(it -> cluster.state(it).role().campaigns()).toList();
-    return asking.isEmpty()
-        ? say("cluster.election", Map.of("node", next))
-        : say("cluster.asking", Map.of("nodes", asking));
+    if (!asking.isEmpty()) {
+      return say("cluster.asking", Map.of("nodes", asking));
+    }
+    return next == null || !cluster.unrecorded().isEmpty()
+        ? say("cluster.waiting")
+        : say("cluster.election", Map.of("node", next));
   }
 }

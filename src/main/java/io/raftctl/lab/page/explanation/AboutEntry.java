@@ -5,10 +5,14 @@ import static io.raftctl.lab.page.explanation.Texts.say;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.quorum.Voters;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Whether an entry is committed, and why not. `card.js` says the same.
 final class AboutEntry {
@@ -18,10 +22,19 @@ final class AboutEntry {
   static Explanation of(EntryId entry, String name, ClusterSummary cluster) {
     List<NodeId> holders = cluster.nodes(it -> has(it, entry));
     List<Sentence> sentences = new ArrayList<>(List.of(commit(entry, holders, cluster)));
-    if (!holders.isEmpty() && cluster.unrecorded().isEmpty()) {
-      sentences.add(say("entry.held", Map.of("nodes", holders)));
+    if (cluster.unrecorded().isEmpty()) {
+      Map<Boolean, List<NodeId>> byVote =
+          holders.stream().collect(Collectors.partitioningBy(cluster.members()::votes));
+      addHolders("entry.held", byVote.getOrDefault(true, List.of()), sentences);
+      addHolders("entry.uncounted", byVote.getOrDefault(false, List.of()), sentences);
     }
     return new Explanation(Texts.upper(name), sentences);
+  }
+
+  private static void addHolders(String name, List<NodeId> nodes, List<Sentence> sentences) {
+    if (!nodes.isEmpty()) {
+      sentences.add(say(name, Map.of("nodes", nodes)));
+    }
   }
 
   private static boolean has(NodeState node, EntryId entry) {
@@ -30,7 +43,6 @@ final class AboutEntry {
 
   private static Sentence commit(EntryId entry, List<NodeId> holders, ClusterSummary cluster) {
     NodeId leader = cluster.leader();
-    long held = cluster.voters().stream().filter(holders::contains).count();
     if (holders.stream().anyMatch(it -> cluster.commit(it) >= entry.index())
         || (!holders.isEmpty() && cluster.committed().contains(entry))) {
       return say("entry.committed");
@@ -54,11 +66,24 @@ final class AboutEntry {
     if (leader == null && !isLed(entry.term(), cluster)) {
       return say("entry.leaderless");
     }
-    return held < cluster.need()
+    Configuration members = cluster.members();
+    if (members.hasQuorum(holders::contains)) {
+      return say(leader == null ? "entry.open" : "entry.most");
+    }
+    String copies =
+        copies(members.voters(), holders, members.joint() ? "new voter" : cluster.noun());
+    return members.joint()
         ? say(
-            "entry.few",
-            Map.of("held", held, "all", cluster.voters().size(), "need", cluster.need()))
-        : say(leader == null ? "entry.open" : "entry.most");
+            "entry.few.joint",
+            Map.of("old", copies(members.outgoing(), holders, "old voter"), "new", copies))
+        : say("entry.few", Map.of("copies", copies));
+  }
+
+  private static String copies(Set<NodeId> voters, List<NodeId> holders, String noun) {
+    long held = voters.stream().filter(holders::contains).count();
+    int need = Voters.majorityOf(voters);
+    return Texts.phrase(
+        "entry.copies", Map.of("held", held, "all", voters.size(), "need", need, "noun", noun));
   }
 
   /// Whether this is the latest term, and its leader still runs. Only that leader may commit the

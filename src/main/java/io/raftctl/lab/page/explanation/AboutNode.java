@@ -5,11 +5,13 @@ import static io.raftctl.lab.page.explanation.Texts.say;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.quorum.Voters;
 import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The role of a node, the time until it acts, its vote and its log. `card.js` says the same.
@@ -19,13 +21,12 @@ final class AboutNode {
   static Explanation of(NodeId id, ClusterSummary cluster, long atMicros) {
     NodeState node = cluster.state(id);
     Obstacle obstacle = node.obstacle();
-    boolean isUnreached = !node.process().up() && obstacle == Obstacle.NETWORK;
-    String state = node.answers() ? node.role().text() : node.process().up() ? "paused" : "down";
+    String state = stateName(node);
     List<Sentence> sentences = new ArrayList<>();
     sentences.add(
         node.answers()
             ? role(id, node, cluster, atMicros)
-            : say("node." + (isUnreached ? "network" : state)));
+            : say("node." + (node.isSilentFor(Obstacle.NETWORK) ? "network" : state)));
     if (node.answers() && obstacle != null) {
       sentences.add(say("cluster." + obstacle.word(), Map.of("nodes", List.of(id))));
     }
@@ -41,9 +42,7 @@ final class AboutNode {
       String known = node.log().commit() == 0 ? "log" : "log.committed";
       sentences.add(
           say(
-              node.log().last() == 0
-                  ? "log.empty"
-                  : node.process().up() || isUnreached ? known : "log.down",
+              node.log().last() == 0 ? "log.empty" : isDown(node) ? "log.down" : known,
               Map.of(
                   "last",
                   node.log().last(),
@@ -55,9 +54,22 @@ final class AboutNode {
     if (node.answers() && !node.unrecorded()) {
       sentences.addAll(peers(node));
     }
-    Map<String, ?> title =
-        Map.of("node", id, "state", isUnreached ? "not reached" : state, "term", node.term());
+    Map<String, ?> title = Map.of("node", id, "state", state, "term", node.term());
     return new Explanation(say(node.answers() ? "node.term" : "node", title).text(), sentences);
+  }
+
+  /// Whether the process is known to have ended.
+  static boolean isDown(NodeState node) {
+    return !node.process().up()
+        && !node.isSilentFor(Obstacle.NETWORK)
+        && !node.isSilentFor(Obstacle.UNKNOWN);
+  }
+
+  private static String stateName(NodeState node) {
+    if (node.process().up()) {
+      return node.answers() ? node.role().text() : "paused";
+    }
+    return isDown(node) ? "down" : node.isSilentFor(Obstacle.NETWORK) ? "not reached" : "unknown";
   }
 
   /// A sentence for each group of followers for which a leader has the same indexes.
@@ -78,18 +90,22 @@ final class AboutNode {
 
   private static Sentence role(NodeId id, NodeState node, ClusterSummary cluster, long atMicros) {
     NodeRole role = node.role();
-    if (role == NodeRole.LEARNER) {
-      return say("node.learner");
+    boolean votes = cluster.members().votes(id);
+    if (role == NodeRole.LEARNER || cluster.members().learners().contains(id)) {
+      return say(votes ? "node.promoted" : "node.learner");
     }
-    if (!cluster.voters().contains(id)) {
+    if (!votes) {
       return say("node.removed");
+    }
+    if (node.leads() && !cluster.isCertainOfLeader()) {
+      return say("node.uncertain");
     }
     NodeId leader = node.election().leader();
     String name;
     if (node.leads()) {
       name = id.equals(cluster.leader()) ? "leader" : "stale";
     } else if (role.campaigns()) {
-      name = "candidate";
+      name = node.members().joint() ? "candidate.joint" : "candidate";
     } else {
       name = leader == null ? "waiting" : "follower";
     }
@@ -105,9 +121,9 @@ final class AboutNode {
   /// The number of votes that a candidate needs. A pre-candidate with an empty log first waits some
   /// time for all voters.
   private static int needed(NodeState node) {
-    int voters = node.voters().size();
+    Set<NodeId> voters = node.members().voters();
     return node.role() == NodeRole.PRE_CANDIDATE && node.log().last() == 0
-        ? voters
-        : voters / 2 + 1;
+        ? voters.size()
+        : Voters.majorityOf(voters);
   }
 }

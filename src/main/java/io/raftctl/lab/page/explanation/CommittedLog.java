@@ -45,7 +45,7 @@ record CommittedLog(long last, List<EntryId> terms) {
   }
 
   /// The term of the committed entry; 0 if there is none, or if it was not seen.
-  private long termAt(long index) {
+  long termAt(long index) {
     long term = 0;
     for (EntryId start : terms) {
       term = start.index() <= index ? start.term() : term;

@@ -9,6 +9,7 @@ import io.raftctl.node.events.MessageSummary.Range;
 import io.raftctl.node.events.MessageSummary.Rejection;
 import io.raftctl.node.events.MessageSummary.Vote;
 import io.raftctl.node.events.NodeState;
+import io.raftctl.node.events.Obstacle;
 import io.raftctl.node.events.VoteRefusal;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
@@ -208,9 +209,10 @@ final class EventSentences {
         .about(first, index);
   }
 
-  /// The sentence for a new state of a node. The first state is not a change.
+  /// The sentence for a new state of a node. The first state is not a change, nor is the first one
+  /// after a gap.
   private @Nullable Sentence change(NodeId node, @Nullable NodeState was, @Nullable NodeState now) {
-    if (was == null || now == null) {
+    if (was == null || now == null || was.isSilentFor(Obstacle.UNKNOWN)) {
       return null;
     }
     Sentence role = role(node, was, now);
@@ -232,7 +234,7 @@ final class EventSentences {
         if (!was.leads()) {
           yield null;
         }
-        boolean member = now.voters().contains(node);
+        boolean member = now.members().votes(node);
         yield say(begun ? "deposed.term" : member ? "deposed.alone" : "deposed.removed", values);
       }
     };

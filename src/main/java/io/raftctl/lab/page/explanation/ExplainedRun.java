@@ -83,7 +83,7 @@ public final class ExplainedRun implements Consumer<Event> {
 
   private static boolean changesLinks(NodeState was, NodeState now) {
     return !was.links().cut().equals(now.links().cut())
-        || !was.voters().equals(now.voters())
+        || !was.members().equals(now.members())
         || was.process().up() != now.process().up()
         || was.process().paused() != now.process().paused();
   }
@@ -158,11 +158,8 @@ public final class ExplainedRun implements Consumer<Event> {
   /// Whether the events lead to the same conclusion. They show connections, and not progress.
   public boolean agreesWith(WriteQuorum measured) {
     ClusterSummary cluster = summary();
-    boolean works =
-        cluster.leader() != null
-            && cluster.reach().size() >= cluster.need()
-            && !cluster.refusesWrites();
-    return !cluster.voters().isEmpty()
+    boolean works = cluster.leader() != null && !cluster.refusesWrites();
+    return !cluster.members().voters().isEmpty()
         && cluster.silent().isEmpty()
         && works == measured.writesWork()
         && (!works || cluster.spare() == measured.failureTolerance());

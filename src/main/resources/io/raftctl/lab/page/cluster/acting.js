@@ -104,20 +104,24 @@ const ENDS = {
 const newRequestId = () =>
   [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, 0)).join('') + '-1';
 
+/** Sentences quote so many characters of a command or a reply. */
+const TEXT_MAX = 64;
+
 /** Sends a command once, to one node. Another client would try again elsewhere, and so hide what this node does with it. */
 async function submit(command) {
   const node = subject().id,
     requestId = newRequestId(),
     since = run.head.committed || undefined, // If no commit index is known, the node chooses one.
     call = ++acting.calls,
-    sent = {node, command, entry: null, fate: null};
+    sent = {node, command: shortened(command, TEXT_MAX), whole: command, entry: null, fate: null};
   const tell = (name, values) => call === acting.calls && write(byId('answer'), say(name, {...sent, ...values}).text);
   acting.writes.push(sent);
   tell('write.waits');
   keys.l();
-  note({what: 'asks', call, command, node});
+  note({what: 'asks', call, command: sent.command, node});
   const answer = await post('v1/submit?node=' + node, {command, requestId, since, timeoutMillis: data.timeoutMillis}),
-    {failed, code, index, reply} = answer;
+    {failed, code, index} = answer,
+    reply = answer.reply && shortened(answer.reply, TEXT_MAX);
   const outcome = failed ? (ENDS[code] ?? 'refused') : 'done';
   if (outcome === 'unknown')
     answer.hint = `'raftctl outcome ${requestId}${since ? ' --since ' + since : ''}' tells whether it was applied`;
@@ -135,7 +139,7 @@ async function submit(command) {
 
 /** Notes the entry that a write of this page has become. An event has only the beginning of a long command. */
 function noteEntry({node, command, term, index}) {
-  const isSent = each => !each.entry && each.node === node && each.command.startsWith(command?.replace(/…$/, '')),
+  const isSent = each => !each.entry && each.node === node && each.whole.startsWith(command?.replace(/…$/, '')),
     sent = acting.writes.find(isSent);
   if (sent) sent.entry = {term, index};
 }
@@ -177,3 +181,15 @@ byId('write').onsubmit = event => {
   submit(byId('command').value);
   byId('command').blur();
 };
+byId('command').onkeydown = ({key, target}) => {
+  if (key === 'Escape') target.blur();
+};
+if (data.readOnly) {
+  for (const id of ['command', 'send']) byId(id).disabled = true;
+  write(byId('answer'), say('write.denied').text);
+}
+if (data.signedIn) {
+  const button = put(document.body, 'button', 'Sign out');
+  byId('shade').before(button);
+  button.onclick = () => fetch('.', {method: 'POST', body: 'sign-out='}).then(() => location.reload());
+}

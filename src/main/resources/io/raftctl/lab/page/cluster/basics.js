@@ -44,8 +44,11 @@ const blank = id => ({
   snapshot: 0,
   peers: [], // Of a leader: [node, nextIndex, matchIndex] for each other member.
   unrecorded: false, // Whether the log, the indexes and the timeout may have changed after this state without an event.
-  obstacle: null, // Why the node takes no writes: `disk`, `memory`, `damage`, `vote`, `program`, or `network` if it may run.
-  voters: [],
+  obstacle: null, // Why the node takes no writes: `disk`, `memory`, `damage`, `vote`, `program`. `network` or `unknown` if it may run.
+  voters: [], // Of a joint configuration, the old and the new ones.
+  oldVoters: [],
+  newVoters: [],
+  learners: [],
   cut: [],
 });
 /**
@@ -92,23 +95,6 @@ function extendLeader({nodes}, follower) {
   leader.last = Math.max(leader.last, shared);
 }
 
-/**
- * The world without removed nodes that have ended, and without nodes that wait to be added to the cluster. These nodes
- * know no members yet, and no member knows them. The nodes of the result are in the order of their ids.
- */
-function joinedOnly({nodes, ...rest}) {
-  const voters = voterIds(Object.values(nodes)),
-    runs = ({up, role}) => up || role === 'learner';
-  return {
-    ...rest,
-    nodes: Object.fromEntries(
-      Object.entries(nodes)
-        .filter(([id, node]) => voters.includes(id) || (node.voters.length && runs(node)))
-        .sort(([a], [b]) => inOrder(a, b)),
-    ),
-  };
-}
-
 /** The term of an entry in a node's log; 0 if the log does not have it. A log is a list of [first index, term]. */
 function termAt(node, index) {
   return index > node.last ? 0 : (node.log.findLast(([first]) => first <= index)?.[1] ?? 0);
@@ -122,78 +108,14 @@ const state = node => (!node.up ? 'down' : node.paused ? 'paused' : node.role);
 /** Whether a node may run, but cannot be reached. */
 const isUnreached = node => !node.up && node.obstacle === 'network';
 
+/** Whether the events say nothing about a node at this moment. */
+const isUnknown = node => !node.up && node.obstacle === 'unknown';
+
 /** Whether the process of a node has ended. Its commit index is lost then. */
-const isDown = node => !node.up && !isUnreached(node);
+const isDown = node => !node.up && !isUnreached(node) && !isUnknown(node);
 
 /** The state of a node in words. */
-const stateName = node => (isUnreached(node) ? 'not reached' : state(node));
-
-/** Whether a node confirms entries, so that the leader can commit them. */
-const confirms = ({obstacle}) => obstacle !== 'disk' && obstacle !== 'vote';
-
-/** Whether a node can win an election. */
-const mayWin = ({obstacle}) => obstacle !== 'damage' && obstacle !== 'vote';
-
-/** Whether writes do not work although a majority is connected. */
-const refusesWrites = ({need, leader, reach}) =>
-  reach.length >= need &&
-  (reach.filter(confirms).length < need || (leader ? leader.obstacle !== null : !reach.some(mayWin)));
-
-/** The number of votes that a candidate needs, by its own log. Before the first entry, it waits for all voters. */
-const needed = node =>
-  node.role === 'pre-candidate' && !node.last ? node.voters.length : (node.voters.length >> 1) + 1;
-
-/** The ids of the voters by the newest log, which is the one that would win an election. */
-function voterIds(all) {
-  const known = all.filter(node => node.voters.length),
-    lastTerm = node => node.log.at(-1)?.[1] ?? 0;
-  return known.sort((a, b) => lastTerm(b) - lastTerm(a) || b.last - a.last)[0]?.voters ?? [];
-}
-
-/** Whether a node is in the leader's term and has no other leader. A follower may just have voted for it. */
-const follows = (node, leader) =>
-  node.term === leader.term && (node.leader ? node.leader === leader.id : node.role === 'follower');
-
-/** Which voters are connected, and which node leads a majority of them, by the rule of `Observation.java`. */
-function summaryOf(world) {
-  const all = Object.values(world.nodes),
-    // Before the first leader, voters without events have not started, unless they are late; later, their events were lost.
-    isSilent = id => world.led || world.late.has(id),
-    voters = voterIds(all).map(id => world.nodes[id] ?? {...blank(id), up: false, silent: isSilent(id)});
-  const need = (voters.length >> 1) + 1,
-    around = node => voters.filter(other => joined(node, other));
-  const leads = node => node.role === 'leader' && alive(node);
-  const followers = node => around(node).filter(other => follows(other, node));
-  const leader = all.filter(node => leads(node) && followers(node).length >= need).sort((a, b) => b.term - a.term)[0];
-  const reach = (leader ? around(leader) : voters.map(around).sort((a, b) => b.length - a.length)[0]) ?? [];
-  return {
-    all,
-    voters,
-    need,
-    leader,
-    reach,
-    stale: all.filter(node => leads(node) && node !== leader),
-    cut: cuts(world),
-    unrecorded: [...all.filter(node => node.unrecorded), ...voters.filter(node => node.silent)]
-      .map(node => node.id)
-      .sort(inOrder),
-    committed: world.committed,
-    terms: world.terms,
-  };
-}
-
-/**
- * How many of the connected voters may fail, whichever they are, while the others can still commit; negative if no majority
- * is connected. If the leader is among them, the next one must be connected with a majority of its own. So there must be
- * `spare` candidates for `spare` failures, and each of them must be able to lose the leader and `spare - 1` other voters.
- */
-function spareVoters({voters, need, leader, reach}) {
-  const others = reach.filter(node => node !== leader),
-    held = others.map(node => voters.filter(other => other !== leader && joined(node, other)).length);
-  let spare = reach.filter(confirms).length - need;
-  while (spare > 0 && held.filter(count => count - (spare - 1) >= need).length < spare) spare--;
-  return spare;
-}
+const stateName = node => (isUnreached(node) ? 'not reached' : isUnknown(node) ? 'unknown' : state(node));
 
 /** Groups of nodes that are connected, directly or through others. */
 function islands(world, connected = linked) {

@@ -29,6 +29,7 @@ function drawCard(world, time, cluster) {
     ['p', main?.text, 'main'],
     ...[...rest.map(it => it.text), main?.rule, ...words].map(text => ['p', text, 'dim']),
   ].filter(([, text]) => text);
+  set(byId('card'), {class: said ? 'chosen' : ''});
   drawLines(lines);
   drawStory(story);
   announce(lines.map(([, text]) => text.replace(/[^.]$/, '$&.')).join(' '), Boolean(said));
@@ -63,7 +64,7 @@ function drawStory(story) {
   }
   story.forEach(({at, text}, i) => {
     const button = list.children[i].firstChild;
-    write(button.firstChild, clock(at));
+    write(button.firstChild, exactClock(at));
     write(button.lastChild, text);
   });
 }
@@ -137,24 +138,28 @@ function aboutPeers(node) {
   return Object.values(groups).map(group => say('node.peers', group));
 }
 
-function aboutRole(node, time, {leader, voters}) {
+function aboutRole(node, time, {leader, members, isCertainOfLeader}) {
   const {role, votes} = node,
     due = node.unrecorded ? 0 : node.due,
     left = duration(Math.max(0, due - time));
-  if (!alive(node)) return say('node.' + (isUnreached(node) ? 'network' : state(node)));
-  if (role === 'learner') return say('node.learner');
-  if (!voters.includes(node)) return say('node.removed');
+  if (!alive(node)) return say('node.' + (isUnreached(node) ? 'network' : stateName(node)));
+  if (membership(node, members)) return say('node.' + membership(node, members));
+  if (role === 'leader' && !isCertainOfLeader) return say('node.uncertain');
   const sayAs = name => say(`node.${name}${due ? '.due' : ''}`, {votes, need: needed(node), leader: node.leader, left});
   if (role === 'leader') return sayAs(node === leader ? 'leader' : 'stale');
-  if (role.endsWith('candidate')) return sayAs('candidate');
+  if (role.endsWith('candidate')) return sayAs(isJoint(node) ? 'candidate.joint' : 'candidate');
   return sayAs(node.leader ? 'follower' : 'waiting');
 }
 
 function aboutEntry({term, index}, cluster) {
-  const holders = cluster.all.filter(node => term && termAt(node, index) === term).map(node => node.id);
+  const holders = cluster.unrecorded.length ? [] : cluster.all.filter(node => term && termAt(node, index) === term),
+    held = (name, votes) => {
+      const nodes = holders.filter(node => cluster.voters.includes(node) === votes).map(node => node.id);
+      return nodes.length && say(name, {nodes});
+    };
   return {
     title: upper(entryName(run, term, index)),
-    sentences: [aboutCommit(term, index, cluster), holders.length && !cluster.unrecorded.length && say('entry.held', {nodes: holders})],
+    sentences: [aboutCommit(term, index, cluster), held('entry.held', true), held('entry.uncounted', false)],
   };
 }
 
@@ -164,9 +169,8 @@ function isLed(term, all) {
 }
 
 /** Whether an entry is committed, and why not. */
-function aboutCommit(term, index, {leader, need, all, voters, committed, terms, unrecorded}) {
+function aboutCommit(term, index, {leader, members, noun, all, committed, terms, unrecorded}) {
   const has = node => term && termAt(node, index) === term,
-    held = voters.filter(has).length,
     known = termAt({last: committed, log: terms}, index), // The term of the committed entry; 0 if it was not seen.
     isReplaced = term && known && known !== term;
   if (all.some(node => has(node) && (known === term || (node === leader ? committed : node.commit) >= index))) return say('entry.committed');
@@ -176,6 +180,12 @@ function aboutCommit(term, index, {leader, need, all, voters, committed, terms, 
   if (leader && !has(leader)) return say('entry.replaced', {node: leader.id});
   if (leader && term < leader.term) return say('entry.earlier');
   if (!leader && !isLed(term, all)) return say('entry.leaderless');
-  if (held < need) return say('entry.few', {held, all: voters.length, need});
-  return say(leader ? 'entry.most' : 'entry.open');
+  if (isQuorum(all.filter(has), members)) return say(leader ? 'entry.most' : 'entry.open');
+  const copies = (ids, name) => {
+    const held = all.filter(node => has(node) && ids.includes(node.id)).length;
+    return phrase('entry.copies', {held, all: ids.length, need: majorityOf(ids), noun: name});
+  };
+  return isJoint(members)
+    ? say('entry.few.joint', {old: copies(members.oldVoters, 'old voter'), new: copies(members.newVoters, 'new voter')})
+    : say('entry.few', {copies: copies(members.voters, noun)});
 }

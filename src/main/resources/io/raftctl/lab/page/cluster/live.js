@@ -10,6 +10,7 @@ const source = {
   heard: 0,
   ahead: -Infinity,
   own: [],
+  link: null, // The link that waits for its events.
 };
 
 /** Follows the events of a server, from the last one on that the page has. A hidden page waits until it is visible. */
@@ -52,22 +53,10 @@ function onVisibility() {
   player.dirty = true;
 }
 
-/** The times of an event in two pages differ by less than this. */
-const MOVED = 3e6;
-
-/** A short name for an event, which is the same in all pages. */
-const eventName = ({text}) => [...text].reduce((sum, sign) => (sum * 31 + sign.codePointAt()) % 2 ** 32, 0).toString(36);
-
-/** Goes to the event that the address of the page names, or else to its moment. The events of the past arrive in several parts, up to a time. */
+/** Follows a link once its events are there. The events of the past arrive in several parts, up to a time. */
 function goToLink(upTo) {
-  const {moment, event} = source;
-  if (!moment || !run.origin || upTo < moment + (event ? MOVED : 0)) return;
-  const time = moment - run.origin,
-    distance = ({at}) => Math.abs(at - time);
-  const [shown] = run.moments
-    .filter(each => distance(each) < MOVED && eventName(each) === event)
-    .sort((a, b) => distance(a) - distance(b));
-  jump(shown?.at ?? time, {shown});
+  const {link} = source;
+  if (link?.at && run.origin && upTo >= link.at + (link.event ? MOVED : 0)) goTo(link);
 }
 
 function lose() {
@@ -136,16 +125,17 @@ function unheard({all}) {
     : [['Nothing happened in this recording.'], '“raftctl scenario ls” lists scenarios in which something does.'];
 }
 
-/** The last answer of `/v1/health`, and the time before which it is not asked again. */
-const health = {answer: null, dueAt: 0};
+/** The last answer of `/v1/health`, the end of the events when it was asked, and the time before which it is not asked again. */
+const health = {answer: null, askedAt: 0, dueAt: 0};
 
 async function fetchHealth() {
   if (performance.now() < health.dueAt) return;
   health.dueAt = Infinity;
+  const askedAt = run.end;
   health.answer = await fetch('v1/health', {signal: AbortSignal.timeout(6000)})
     .then(reply => (reply.ok ? reply.json() : null))
     .catch(() => null);
-  health.dueAt = performance.now() + 1000;
+  Object.assign(health, {askedAt, dueAt: performance.now() + 1000});
   const list = byId('findings'),
     findings = health.answer?.findings ?? [];
   if (list.dataset.drawn !== JSON.stringify(findings)) {
@@ -156,7 +146,10 @@ async function fetchHealth() {
   player.dirty = true;
 }
 
-/** Shows the findings of the present. Returns a headline if the nodes measure a worse state than their events show. */
+/**
+ * Shows the findings of the present. Returns a headline if the nodes measure a worse state than their events show. A measurement
+ * from before the last election or fault does not count.
+ */
 function drawHealth(cluster) {
   const isPresent = source.live && player.follows && !source.isLost;
   if (isPresent) fetchHealth();
@@ -164,5 +157,5 @@ function drawHealth(cluster) {
   byId('findings').hidden = !findings.length;
   const seemsToWork = cluster.leader && !refusesWrites(cluster),
     isWorse = findings.length && seemsToWork && (!writesWork || failureTolerance < spareVoters(cluster));
-  return isWorse ? [[summary], findings[0].evidence] : null;
+  return isWorse && health.askedAt > run.changedAt ? [[summary], findings[0].evidence] : null;
 }

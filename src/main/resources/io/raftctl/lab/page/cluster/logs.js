@@ -1,4 +1,4 @@
-// ---- The logs, and the keys that they lead to ----
+// ---- The logs ----
 
 const entryOf = name => {
   const found = /^e(\d+)\.(\d+)$/.exec(name ?? '');
@@ -130,7 +130,7 @@ const labelOf = name => (name === 'configuration' ? 'config' : name === 'joint c
 /** A label in at most this many characters. If `incr n` is too long, it becomes n+1. */
 function shortLabel(label, limit) {
   const text = label.length > limit ? label.replace(/^incr (\S+)(?: (\d+))?$/, (_, key, by = 1) => `${key}+${by}`) : label;
-  return text.length > limit ? text.slice(0, limit - 1) + '…' : text;
+  return shortened(text, limit);
 }
 
 /** The label of the entry that a node has lost at an index, unless it has that entry again. */
@@ -180,50 +180,4 @@ function cellOf(node, [from, end], leader) {
 // A count in at most four characters.
 function shortCount(count) {
   return count < 1e4 ? count : count < 1e6 ? Math.floor(count / 1e3) + 'k' : Math.floor(count / 1e6) + 'M';
-}
-
-/** The last answer of `/v1/keys` by node, and the time before which it is not asked again. */
-const appliedKeys = new Map();
-
-async function fetchKeys(node) {
-  const known = appliedKeys.get(node.id) ?? {dueAt: 0};
-  // A node that has applied nothing does not know its users yet, and refuses to show keys.
-  if (!node.applied || known.applied === node.applied || performance.now() < known.dueAt) return;
-  appliedKeys.set(node.id, {...known, dueAt: Infinity});
-  const answer = await fetch('v1/keys?node=' + encodeURIComponent(node.id), {signal: AbortSignal.timeout(4000)})
-    .then(reply => (reply.ok ? reply.json() : null))
-    .catch(() => null);
-  // A program behind --exec has no keys.
-  appliedKeys.set(node.id, {answer, applied: answer?.appliedIndex, dueAt: performance.now() + (answer ? 500 : 5000)});
-  player.dirty = true;
-}
-
-/** Only the present has keys, because the events do not contain them. */
-function drawKeys({all}) {
-  const table = byId('stored'),
-    nodes = source.live && player.follows && !source.isLost ? all.filter(alive).sort((a, b) => inOrder(a.id, b.id)) : [];
-  nodes.forEach(fetchKeys);
-  const rows = nodes.map(({id}) => ({id, ...appliedKeys.get(id)?.answer})).filter(row => row.keys),
-    drawn = JSON.stringify(rows);
-  if (drawn === table.dataset.drawn) return;
-  table.dataset.drawn = drawn;
-  const names = [...new Set(rows.flatMap(row => row.keys.map(({key}) => key)))].sort(),
-    newest = rows.reduce((a, b) => (b.appliedIndex > a.appliedIndex ? b : a), rows[0]),
-    pairOf = (row, name) => row.keys.find(({key}) => key === name),
-    isUnknown = (row, name) => !pairOf(row, name) && row.count > row.keys.length && name > row.keys.at(-1).key;
-  table.hidden = !names.length;
-  table.replaceChildren();
-  const head = table.insertRow();
-  for (const name of ['Key', ...names]) put(head, 'th', name).title = name;
-  for (const row of rows) {
-    const line = table.insertRow();
-    put(line, 'th', `Node ${row.id}`).scope = 'row';
-    for (const name of names) {
-      const pair = pairOf(row, name),
-        isStale = !isUnknown(row, name) && !isUnknown(newest, name) && pair?.revision !== pairOf(newest, name)?.revision,
-        cell = put(line, 'td', pair?.value ?? (isUnknown(row, name) ? '…' : '–'), isStale ? 'stale' : '');
-      cell.title = `${cell.textContent}${isStale ? ' (stale)' : ''}, after entry ${row.appliedIndex}`;
-    }
-    if (row.count > row.keys.length) put(line, 'th', `and ${shortCount(row.count - row.keys.length)} more`);
-  }
 }

@@ -82,6 +82,7 @@ function aboutUnanswered(post) {
   const {message, lost, found, term, to} = post;
   if (lost) return say('message.lost', post);
   if (found?.term > term && ['entries', 'heartbeat'].includes(message)) return say('message.stale', {to, term: found.term});
+  if (message === 'heartbeat' && found?.role === 'learner') return say('message.heartbeat.learner', post);
   if (message === 'heartbeat' || message === 'snapshot') return say('message.' + message, post);
   return explainMessage(post) ?? say('message.open');
 }

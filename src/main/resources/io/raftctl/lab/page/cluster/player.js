@@ -26,6 +26,9 @@ function clock(time) {
   return date.toTimeString().slice(0, 8) + (player.follows ? '' : '.' + String(date.getMilliseconds()).padStart(3, 0));
 }
 
+/** The same with all digits that the moment has, so that `explain --at` finds it. */
+const exactClock = time => (run.origin || Math.round(parseFloat(clock(time)) * 1e6) === time ? clock(time) : seconds(time, 6));
+
 /** Plays message by message if that takes less than 7 minutes, else the whole run in less than 150 seconds. */
 function startRate() {
   return pace.played(run.end) < 4e8 ? 'auto' : (RATES.find(rate => (run.end - run.first) / rate < 1.5e8) ?? RATES.at(-1));
@@ -50,7 +53,7 @@ function draw(passed) {
     drawCard(world, player.time, cluster);
   }
   drawLine(world, player.time);
-  write(byId('clock'), player.follows ? clock(player.time) : `${clock(player.time)} of ${clock(run.end)}`);
+  write(byId('clock'), player.follows ? clock(player.time) : `${(player.playing ? clock : exactClock)(player.time)} of ${exactClock(run.end)}`);
   write(byId('play'), player.playing ? 'Stop' : 'Play');
   set(byId('live'), {'aria-pressed': player.follows});
   drawActs();
@@ -110,24 +113,24 @@ function advance(micros) {
   else player.time = Math.max(player.time, momentAt(now + (micros * way) / takes));
 }
 
-/** At a constant speed the run cannot wait. A caption then stays until it is read, or until the reader acts on a live cluster. */
+/**
+ * At a constant speed the run cannot wait. A caption then stays until it is read, or until the reader acts on a live cluster or
+ * that elects a leader. The result of an election is not skipped.
+ */
 function renewCaption(micros) {
   const upTo = after(run.moments, player.time),
-    newest = run.moments[upTo - 1],
-    newer = source.live && player.shown ? run.moments.slice(after(run.moments, player.shown.at), upTo) : [],
-    isAct = newer.some(({kind}) => ['cut', 'fault', 'call'].includes(kind));
+    newer = player.shown ? run.moments.slice(after(run.moments, player.shown.at), upTo) : [],
+    urgent = newer.findLast(({kind, elects}) => elects || (source.live && ['cut', 'fault', 'call'].includes(kind))),
+    next = urgent?.elects ? urgent : run.moments[upTo - 1];
   player.read += micros;
-  if (newest !== player.shown && (isAct || unread(player.shown) <= 0))
-    Object.assign(player, {shown: newest, read: 0});
+  if (next !== player.shown && ((source.live && urgent) || unread(player.shown) <= 0))
+    Object.assign(player, {shown: next, read: 0});
 }
 
-/**
- * Goes to a moment, and soon puts it into the address, so that a link to the page leads to the moment. The address of a running
- * cluster's page also names the event, because its time may differ a little the next time.
- */
+/** Goes to a moment, and puts it into the address, so that a link to the page leads to the moment. */
 function jump(time, more = {}) {
   Object.assign(player, {
-    time: clamp(time, run.begin, run.end),
+    time: Math.round(clamp(time, run.begin, run.end)),
     playing: false,
     follows: false,
     shown: null,
@@ -135,17 +138,9 @@ function jump(time, more = {}) {
     dirty: true,
     ...more,
   });
-  source.moment = null;
-  clearTimeout(jump.soon);
-  jump.soon = setTimeout(() => {
-    setInAddress('t', !player.follows && ((run.origin + player.time) / 1e6).toFixed(6));
-    setInAddress('event', source.live && player.shown?.at === player.time && eventName(player.shown));
-    setInAddress('on', chosen);
-    history.replaceState(null, '', '#' + address);
-  }, 200);
+  source.link = null;
+  updateAddress();
 }
-
-const setInAddress = (name, value) => (value ? address.set(name, value) : address.delete(name));
 
 function choose(name) {
   chosen = name === chosen ? null : name;
@@ -205,6 +200,7 @@ function actionOf({key, target}) {
   const cell = target.closest('#logs td, #logs th'),
     [down, right] = ways[key] ?? [],
     {from} = acting;
+  if (target.id === 'keys' && ways[key]) return undefined; // The browser scrolls the table.
   if (cell && ways[key]) return () => byId('logs').rows[cell.parentNode.rowIndex + down]?.cells[cell.cellIndex + right]?.focus();
   if (from && run.head.nodes[key]) return () => toggleLink(from, key);
   if (key === 'Enter' && target.dataset.on) return () => choose(target.dataset.on);
@@ -263,6 +259,7 @@ night.addEventListener('change', redraw);
 function measure() {
   const em = parseFloat(getComputedStyle(document.documentElement).fontSize),
     room = byId('hint').parentNode.clientWidth - (innerWidth > 820 ? 11.5 : 5.7) * em;
+  byId('card').style.setProperty('--player-height', byId('play').parentNode.offsetHeight + 'px');
   Object.assign(sizes, {
     em,
     scene: byId('scene').getBoundingClientRect(),

@@ -19,6 +19,7 @@ class Run {
   joined = new Set(); // The nodes that have ever known the members of the cluster.
   roles = {}; // By node: its role and term after each change, with the time of the change.
   faults = []; // Times with a fault, or without a recording: {at, end, text}. `end` is null until it is over.
+  changedAt = 0; // The last change of a role, a process or a link.
   committed = 0; // The last entry that any leader has committed.
   longest = 1; // The longest timeout of any node. A full ring stands for it on all nodes.
   #open = new Map(); // The messages on their way, by sender, receiver, kind and id.
@@ -75,7 +76,8 @@ class Run {
     if (voters.length) this.joined.add(node);
     if (!roles.length || ['role', 'term', 'up', 'paused'].some(key => key in now && now[key] !== was[key]))
       roles.push({at, role, term, up, paused});
-    if (now.cut || now.voters || 'up' in now || 'paused' in now || 'obstacle' in now) this.#break(at);
+    if (['role', 'term', 'leader', 'up', 'paused', 'cut'].some(key => key in now)) this.changedAt = at;
+    if (['cut', 'voters', 'oldVoters', 'learners', 'up', 'paused', 'obstacle'].some(key => key in now)) this.#break(at);
   }
 
   /** Notes that a recording has nothing from now to the next event. */
@@ -159,7 +161,7 @@ class Run {
   static #matters({what, now = {}}) {
     return (
       ['asks', 'finishes', 'starts', 'crashes', 'pauses', 'resumes'].includes(what) ||
-      ['role', 'term', 'leader', 'up', 'paused', 'cut', 'voters', 'unrecorded'].some(field => field in now)
+      ['role', 'term', 'leader', 'up', 'paused', 'cut', 'voters', 'oldVoters', 'learners', 'unrecorded'].some(field => field in now)
     );
   }
 

@@ -81,7 +81,7 @@ function mainSentence(event, was, run) {
     case 'resumes':
       return say(what, event);
   }
-  if (!now || !run.roles[node]) return null; // The first state of a node is not a change.
+  if (!now || !run.roles[node] || isUnknown(was)) return null; // The first known state of a node is not a change.
   const is = {...was, ...now};
   return explainRole(node, was, is) ?? explainLog(node, was, is, run);
 }
@@ -136,7 +136,7 @@ function explainRole(node, was, is) {
   if (role === was.role && !(role === 'candidate' && begun)) return null;
   if (role === 'pre-candidate') return say(was.role === 'candidate' ? 'pre-candidate.again' : 'pre-candidate', {node});
   if (role === 'candidate') return say('candidate', {node, term});
-  if (role === 'leader') return say('leader', {node, term, votes});
+  if (role === 'leader') return {...say('leader', {node, term, votes}), elects: true};
   if (was.role !== 'leader') return null;
   return say(begun ? 'deposed.term' : voters.includes(node) ? 'deposed.alone' : 'deposed.removed', {node, term});
 }
@@ -156,36 +156,35 @@ function explainLog(node, was, is, run) {
   return null;
 }
 
-/** The voters of which no event is known at this moment. */
-const silentIds = voters => voters.filter(node => node.silent).map(node => node.id);
-
 /** The headline in three parts: which nodes are connected, whether writes work, and how many may still fail. */
 function sentence(cluster) {
-  const {voters, need, leader, reach} = cluster,
+  const {voters, members, noun, leader, reach, isQuorumConnected, silent} = cluster,
     all = voters.length,
     held = reach.length,
     spare = spareVoters(cluster),
     refused = refusesWrites(cluster);
   if (!all) return [say('nothing').text, '', ''];
-  const silent = silentIds(voters);
   if (silent.length)
     return say('headline.unrecorded' + (leader && !refused ? '.works' : ''), {nodes: silent}).text.split(/ ?\*/);
   const few =
-    all < 2 ? 'one' : held === all ? (all > 2 ? 'all' : 'both') : held < 2 ? 'none' : held < need ? 'few' : 'most';
-  const works = spare ? 'spare' : reach.filter(confirms).length > need ? 'leader' : all < 2 ? 'works' : 'last',
-    name = refused ? 'refused' : held < need ? (all < 2 ? 'down' : 'lost') : leader ? works : 'election';
-  const connected = phrase('connected.' + few, {all, held});
-  return say('headline.' + name, {connected, need, spare}).text.split(/ ?\*/);
+    all < 2 ? 'one' : held === all ? (all > 2 ? 'all' : 'both') : held < 2 ? 'none' : isQuorumConnected ? 'most' : 'few';
+  const works = spare ? 'spare' : spareFollowers(cluster) > 0 ? 'leader' : all < 2 ? 'works' : 'last',
+    lost = isJoint(members) ? 'lost.joint' : all < 2 ? 'down' : 'lost',
+    name = refused ? 'refused' : !isQuorumConnected ? lost : leader ? works : 'election';
+  const connected = phrase('connected.' + few, {all, held, noun});
+  return say('headline.' + name, {connected, noun, need: majorityOf(voters), spare}).text.split(/ ?\*/);
 }
 
-/** The reasons for the headline: the leader or why there is none, the faults, and former leaders. */
+/** The reasons for the headline: the leader or why there is none, a change of the voters, the faults, and former leaders. */
 function reasons(cluster) {
-  const named = test => cluster.all.filter(test).map(node => node.id),
+  const {members} = cluster,
+    named = test => cluster.all.filter(test).map(node => node.id),
     down = named(isDown),
     paused = named(node => node.up && node.paused);
-  const isElecting = !silentIds(cluster.voters).length && !refusesWrites(cluster);
+  const isElecting = !cluster.silent.length && !refusesWrites(cluster);
   return [
     cluster.leader ? aboutLeader(cluster) : isElecting && aboutElection(cluster),
+    isJoint(members) && say('cluster.joint', {old: members.oldVoters, new: members.newVoters}),
     ...['disk', 'memory', 'damage', 'vote', 'program', 'network'].map(obstacle => {
       const nodes = named(node => node.obstacle === obstacle && alive(node) === (obstacle !== 'network'));
       return nodes.length && say('cluster.' + obstacle, {nodes});
@@ -197,20 +196,22 @@ function reasons(cluster) {
   ].filter(it => it);
 }
 
-function aboutLeader({committed, leader: {id, term, last, unrecorded}}) {
-  if (unrecorded) return say('cluster.unrecorded', {node: id, term});
-  const count = last - committed;
-  return count > 0
-    ? say('cluster.open', {node: id, term, entries: upper(range(committed + 1, last)), count})
-    : say('cluster.done', {node: id, term});
+function aboutLeader({committed, leader}) {
+  const {id: node, term, last, unrecorded} = leader,
+    count = last - committed;
+  if (unrecorded) return say('cluster.unrecorded', {node, term});
+  if (count <= 0) return say('cluster.done', {node, term});
+  if (termAt(leader, committed + 1) < term) return say('cluster.begun', {node, term}); // An earlier leader may have committed it.
+  return say('cluster.open', {node, term, entries: upper(range(committed + 1, last)), count});
 }
 
 /** A node can win only if a majority is connected with it. A follower that votes waits for a new timeout. */
-function aboutElection({reach, need}) {
+function aboutElection({reach, isQuorumConnected, unrecorded}) {
   const asking = reach.filter(node => node.role.endsWith('candidate')).map(node => node.id),
     next = reach.filter(node => node.due && node.role !== 'leader').sort((a, b) => a.due - b.due)[0];
-  if (reach.length < need || !next) return say('cluster.lost');
-  return asking.length ? say('cluster.asking', {nodes: asking}) : say('cluster.election', {node: next.id});
+  if (!isQuorumConnected) return say('cluster.lost');
+  if (asking.length) return say('cluster.asking', {nodes: asking});
+  return !next || unrecorded.length ? say('cluster.waiting') : say('cluster.election', {node: next.id});
 }
 
 const aside = cluster =>

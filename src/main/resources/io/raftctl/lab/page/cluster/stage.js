@@ -113,7 +113,7 @@ function drawLink(a, b) {
   set(group, {class: `link${there || back ? ' cut' : ''}${chosen === name ? ' chosen' : ''}`});
 }
 
-function drawBody(node, time, size, {all, voters}, width) {
+function drawBody(node, time, size, {all, members}, width) {
   const name = 'n' + node.id,
     at = stage.places[node.id],
     is = state(node),
@@ -147,8 +147,9 @@ function drawBody(node, time, size, {all, voters}, width) {
   set(body.timer, {r: size + 7, 'stroke-dasharray': `${100 * left} 100`});
   set(body.role, {...aside, y: side ? -2 : size + 27});
   set(body.more, {...aside, y: side ? 16 : size + 44});
-  write(body.role, voters.length && node.role !== 'learner' && !voters.includes(node) ? 'not a member' : stateName(node));
-  const votes = asks ? `, ${node.votes.length}${width < 500 ? '/' : ' of '}${needed(node)} votes` : '';
+  write(body.role, members.voters.length && membership(node, members) === 'removed' ? 'not a member' : stateName(node));
+  const need = isJoint(node) ? '' : `${width < 500 ? '/' : ' of '}${needed(node)}`,
+    votes = asks ? `, ${node.votes.length}${need} votes` : '';
   write(body.more, alive(node) ? `term ${node.term}${votes}` : '');
 }
 

@@ -1,7 +1,6 @@
 // ---- The page of a run without a rule. The data have `harm`, its run in `events`, and the other run in `withRule`. ----
 
-const linksToRule = address.has('rule');
 // The comments of a script describe the run with the rule.
 document.querySelector('header .row').after(showHarm(document.body, data.withRule, unsaid(data.events)));
-if (linksToRule) keys.r();
-if (address.has('t')) jump(linkedAt);
+if (opening.rule) keys.r();
+follow(opening);

@@ -84,6 +84,7 @@ function turnTo(position) {
   byId('before').disabled = !position;
   byId('again').hidden = !questions.some(question => 'chosen' in question);
   remember();
+  setInAddress('step', position + 1);
   write(byId('progress'), `${position + 1} of ${slides.length}`);
   told.focus({preventScroll: true});
   told.scrollTop = 0;
@@ -106,6 +107,7 @@ function glide(from) {
       isMine = player.time === reached && !player.playing;
     if (isMine) Object.assign(player, {time: (reached = share < 1 ? pace.at(start + way * share) : run.end), dirty: true});
     if (isMine && share < 1) lesson.glide = requestAnimationFrame(move);
+    else updateAddress();
     explains(!lesson.open && !(isMine && share < 1));
   })();
 }
@@ -152,7 +154,7 @@ function predict(position) {
 }
 
 function reveal(told, {choices, chosen: picked, right}) {
-  for (const i of new Set([picked, right])) {
+  for (const i of new Set([picked ?? right, right])) {
     const verdict = put(told, 'div', '', i === right ? 'right' : 'wrong'),
       lead = i !== right ? 'Wrong:' : picked === right ? 'Right:' : 'The answer is';
     put(verdict, 'b', `${lead} ${letter(i)}) ${choices[i].text}`);
@@ -212,4 +214,13 @@ if (data.course) {
   Object.assign(byId('contents'), {href: data.course.index, hidden: false});
   if (data.course.next) byId('following').href = data.course.next;
 }
-turnTo(recall());
+
+/** The slide that the opening link names, or that has its moment; -1 if there is none. */
+function linkedPosition() {
+  if (slides[opening.step - 1]) return opening.step - 1;
+  return opening.at === null ? -1 : storySlides.findIndex(slide => slide.steps.at(-1).at >= opening.at);
+}
+const recalled = recall();
+turnTo(linkedPosition() < 0 ? recalled : linkedPosition());
+if (opening.rule) keys.r?.();
+follow(opening);

@@ -117,6 +117,7 @@ write(
   byId('total'),
   `${data.rounds.length} ${data.rounds.length === 1 ? 'round' : 'rounds'} passed, with ${total('acknowledged')} acknowledged commands.`,
 );
+for (const warning of data.warnings) byId('total').before(put(byId('result'), 'p', upper(warning) + '.', 'failure'));
 set(byId('verdict'), {class: data.broken ? 'broken' : ''});
 function link(parent, text, time, name = text) {
   const button = put(parent, 'button', text);

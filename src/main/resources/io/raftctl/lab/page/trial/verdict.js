@@ -11,4 +11,4 @@ for (const [label, text] of data.facts) {
   put(verdict, 'dd', text, Math.abs(seconds * 1e6 - data.stop) <= 500 ? 'broken' : '');
 }
 if (data.facts[0][0] === 'fail') data.marks = [{at: data.stop}];
-if (!address.has('t')) jump(data.stop);
+if (opening.at === null) jump(data.stop);

@@ -103,9 +103,9 @@ class HeadlineTest {
   /// election.
   @ParameterizedTest
   @CsvSource({
-    "true, false, 1, 'There are no events of node 1 up to this moment: it is unknown whether '",
-    "false, false, 0, 'There are no events of node 1 up to this moment: it is unknown whether '",
-    "true, true, 0, 'There are no events of node 1 up to this moment: it is unknown whether '",
+    "true, false, 1, 'There are no events of node 1 for this moment: it is unknown whether '",
+    "false, false, 0, 'There are no events of node 1 for this moment: it is unknown whether '",
+    "true, true, 0, 'There are no events of node 1 for this moment: it is unknown whether '",
     "true, false, 0, '2 of 3 nodes are connected, but none leads: '"
   })
   void nodeThatMayHaveRunBeforeItsFirstEventIsNotCalledDisconnected(

@@ -457,7 +457,7 @@ class PageAndExplainTest {
         """;
     JsonArray events = JsonParser.array().from(reported);
     String lost = cards(explained(events), 2);
-    assertThat(lost).startsWith("There are no events of node 1 up to this moment: it is unknown ");
+    assertThat(lost).startsWith("There are no events of node 1 for this moment: it is unknown ");
     String led = cards(explained(new JsonArray(events.subList(0, 2))), 1);
     assertThat(led)
         .startsWith("A majority is connected: writes work. There are no events of node 1 ")
