@@ -1,5 +1,7 @@
 package io.raftctl.health;
 
+import java.util.List;
+
 /// The way in which a user controls the nodes. Remedies name its commands.
 public enum Controls {
   /// The nodes run on hosts, as under systemd.
@@ -13,7 +15,7 @@ public enum Controls {
   /// A shell in the directory of a local cluster.
   SHELL(
       "Run 'raftctl start %s'.",
-      "If it is paused, run 'raftctl resume %s'.", "Run 'raftctl unblock %s'."),
+      "If it is paused, run 'raftctl resume %s'.", "Run 'raftctl heal'."),
   /// The web UI of a local cluster.
   PAGE(
       "Choose node %s, and press Start (K).",
@@ -37,7 +39,7 @@ public enum Controls {
     return ifSilent.formatted(node);
   }
 
-  String ifBlocked(String node) {
-    return ifBlocked.formatted(node);
+  String ifBlocked(List<String> nodes) {
+    return ifBlocked.formatted(String.join("', then 'raftctl unblock ", nodes));
   }
 }

@@ -1,5 +1,8 @@
 package io.raftctl.health;
 
+import static java.util.stream.Collectors.joining;
+
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.health.HealthFinding.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +28,7 @@ final class LinkFindings {
 
   static List<HealthFinding> of(ClusterHealth cluster) {
     LinkFindings checks = new LinkFindings(cluster);
-    cluster.nodes().forEach(checks::checkCuts);
+    checks.checkCuts();
     cluster.nodes().forEach(checks::checkCertificate);
     checks.checkLinks();
     checks.checkConflicts();
@@ -33,23 +36,33 @@ final class LinkFindings {
     return checks.found;
   }
 
-  private void checkCuts(NodeHealth node) {
-    if (node.status().blocked()) {
-      found.add(
-          new HealthFinding(
-              Kind.BLOCKED,
-              node.id(),
-              "Node %s is blocked on request.".formatted(node.id()),
-              cluster.controls().ifBlocked(node.id())));
-    } else if (!node.status().blockedLinks().isEmpty()) {
-      found.add(
-          new HealthFinding(
-              Kind.BLOCKED,
-              node.id(),
-              "Node %s has cut these links on request: %s."
-                  .formatted(node.id(), String.join(", ", node.status().blockedLinks())),
-              cluster.controls().ifBlocked(node.id())));
+  /// A partition cuts links at all nodes, so they have one finding together.
+  private void checkCuts() {
+    List<NodeReport> cutting = new ArrayList<>();
+    for (NodeHealth node : cluster.nodes()) {
+      if (node.status().blocked()) {
+        addBlocked(List.of(node.id()), "Node %s is blocked on request.".formatted(node.id()));
+      } else if (!node.status().blockedLinks().isEmpty()) {
+        cutting.add(node.status());
+      }
     }
+    if (!cutting.isEmpty()) {
+      String links =
+          cutting.stream()
+              .flatMap(it -> it.blockedLinks().stream())
+              .distinct()
+              .sorted()
+              .collect(joining(", "));
+      addBlocked(
+          cutting.stream().map(NodeReport::id).toList(),
+          "These links are cut on request: %s.".formatted(links));
+    }
+  }
+
+  private void addBlocked(List<String> nodes, String evidence) {
+    found.add(
+        new HealthFinding(
+            Kind.BLOCKED, nodes.getFirst(), evidence, cluster.controls().ifBlocked(nodes)));
   }
 
   /// Peers keep their connections, so they do not notice if a node gets no new ones.

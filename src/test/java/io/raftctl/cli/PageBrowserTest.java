@@ -78,6 +78,22 @@ class PageBrowserTest {
     }
   }
 
+  /// Node 4 lags, and the leader has its entries only in a snapshot.
+  @Test
+  void entryInTheSnapshotOfTheLeaderIsNotStruckOut() {
+    run(ExitCode.DONE, "scenario", "run", "stale-leader", "--report", "page.html");
+    try (Browser browser = Browser.start()) {
+      open(browser, "page.html");
+      Object cell =
+          browser.run(
+              """
+              const node = {...blank('4'), log: [[1, 1]], last: 5, commit: 3};
+              return cellOf(node, [5, 5], {...blank('1'), log: [[8, 1]], last: 9}).name;
+              """);
+      assertThat(cell).isEqualTo("held");
+    }
+  }
+
   @Test
   void keysLeadThroughTheRun() {
     run(ExitCode.DONE, "scenario", "run", "stale-leader", "--report", "page.html");

@@ -154,6 +154,16 @@ class ClusterHealthTest {
   }
 
   @Test
+  void partitionHasOneFindingWhoseRemedyHealsAllLinks() throws JsonParserException {
+    ClusterHealth health = health("2.blockedLinks=[\"2>3\"] 3.blockedLinks=[\"3>2\"]");
+
+    assertThat(health.findings())
+        .singleElement()
+        .asString()
+        .contains("2>3, 3>2", "'raftctl unblock 2', then 'raftctl unblock 3'");
+  }
+
+  @Test
   void jointConfigurationNeedsBothMajorities() throws JsonParserException {
     String joint = "1.oldVoters=[\"1\",\"3\"] 1.lastIndex=9";
 

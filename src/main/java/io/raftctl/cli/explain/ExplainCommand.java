@@ -12,6 +12,7 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
+import io.raftctl.lab.page.RecordedPage;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.node.events.Event;
 import java.io.ByteArrayOutputStream;
@@ -88,13 +89,17 @@ public final class ExplainCommand extends Subcommand {
     if (page == null) {
       return live(wanted, client.client(report.console()), report);
     }
-    List<Event> events = Recording.read(report.console().directory(), page);
+    RecordedPage recorded = Recording.read(report.console().directory(), page);
+    List<Event> events = recorded.events();
     long end = events.getLast().atMicros();
     long until = moment == null ? end : moment;
     if (until > end) {
       return report.misused(
           "--at is " + RunTime.text(until) + ", but the run ends at " + RunTime.text(end),
           "choose an earlier moment");
+    }
+    if (recorded.failure() != null) {
+      report.console().err().println("raftctl: the run has failed: " + recorded.failure());
     }
     ExplainedRun run = new ExplainedRun(events, until);
     return new Printer(report, until, RunTime::text).print(wanted, run);

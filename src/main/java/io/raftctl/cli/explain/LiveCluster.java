@@ -13,6 +13,9 @@ import io.raftctl.api.file.FileReplacement;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.health.ClusterHealth;
+import io.raftctl.health.Controls;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.node.events.EventParser;
 import java.io.IOException;
@@ -46,7 +49,7 @@ final class LiveCluster {
     }
     ClusterHealth health;
     try {
-      health = cluster.health();
+      health = health();
     } catch (ClusterException e) {
       if (withoutEvents != null) {
         throw withoutEvents;
@@ -70,7 +73,7 @@ final class LiveCluster {
   ///
   /// @param file where to save it, or null
   ExitCode check(boolean failsOnProblem, @Nullable String file) throws IOException {
-    ClusterHealth health = cluster.health();
+    ClusterHealth health = health();
     if (file != null) {
       save(health, file);
     }
@@ -118,5 +121,17 @@ final class LiveCluster {
   private Printer printer(ExplainedRun run) {
     long now = run.atMicros();
     return new Printer(report, now, at -> RunTime.ago(now - at));
+  }
+
+  /// The endpoints may be those of a local cluster although no file of it has named them.
+  private ClusterHealth health() {
+    ClusterHealth health = cluster.health();
+    boolean isLocal =
+        health.controls() == Controls.HOSTS
+            && ClusterRegistry.ofUser(report.console().env()).list().stream()
+                .filter(ClusterDescription::running)
+                .flatMap(local -> local.nodes().stream())
+                .anyMatch(node -> health.members().containsValue(node.address()));
+    return isLocal ? health.with(Controls.SHELL) : health;
   }
 }

@@ -3,13 +3,11 @@ package io.raftctl.cli.explain;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.page.RecordedPage;
-import io.raftctl.node.events.Event;
 import io.raftctl.system.file.TextReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 
 /// The events of a run that was written as a page.
 final class Recording {
@@ -22,9 +20,9 @@ final class Recording {
 
   private Recording() {}
 
-  /// @return at least one event
+  /// @return a run with at least one event
   /// @throws ClusterException if the file is not such a page
-  static List<Event> read(Path directory, String name) {
+  static RecordedPage read(Path directory, String name) {
     try {
       Path file = directory.resolve(name);
       long bytesMax = Runtime.getRuntime().maxMemory() / COPIES;
@@ -33,11 +31,11 @@ final class Recording {
             "%s is larger than %d MiB, the limit for this heap".formatted(name, bytesMax >> 20),
             "give Java more memory, as with RAFTCTL_JAVA_OPTS=-Xmx8g");
       }
-      List<Event> events = RecordedPage.events(TextReader.text(file, name));
-      if (events.isEmpty()) {
+      RecordedPage page = RecordedPage.of(TextReader.text(file, name));
+      if (page.events().isEmpty()) {
         throw ClusterException.usage(name + " is a recording without events", HINT);
       }
-      return events;
+      return page;
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + " is not a recorded run: " + e.getMessage(), HINT);
     } catch (NoSuchFileException e) {

@@ -9,10 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/// Reads the events from a page of [ClusterPage], also if a browser or an editor has saved it
-/// again.
-public final class RecordedPage {
+/// The run in a page of [ClusterPage], also if a browser or an editor has saved it again.
+///
+/// @param events in the order of their times, which count from the start of the run
+/// @param failure the reason why the run has failed, or null
+public record RecordedPage(List<Event> events, @Nullable String failure) {
   /// The element with the data. Browsers may write its attributes in another order or form.
   private static final Pattern DATA =
       Pattern.compile(
@@ -22,12 +25,8 @@ public final class RecordedPage {
   /// long.
   private static final long REAL_MICROS_MIN = 100_000_000_000_000L;
 
-  private RecordedPage() {}
-
-  /// The events of the run, in the order of their times, which count from its start.
-  ///
   /// @throws IllegalArgumentException if the text is not such a page
-  public static List<Event> events(String html) {
+  public static RecordedPage of(String html) {
     Matcher element = DATA.matcher(html);
     int end = element.find() ? html.indexOf('<', element.end()) : -1; // The data have no "<".
     JsonObject data = end < 0 ? new JsonObject() : Json.object(html.substring(element.end(), end));
@@ -52,7 +51,7 @@ public final class RecordedPage {
     if (!events.isEmpty() && data.getLong("end") > events.getLast().atMicros()) {
       events.add(new Event(data.getLong("end"), null, null, null)); // The page's clock ends there.
     }
-    return events;
+    return new RecordedPage(events, data.getString("failure"));
   }
 
   /// The time in the page that counts as 0. The events of a real cluster may have times since 1970,

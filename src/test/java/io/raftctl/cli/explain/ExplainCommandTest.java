@@ -92,6 +92,15 @@ class ExplainCommandTest {
         .isEqualTo(run("explain --from stale-leader.html --at 500ms").out());
   }
 
+  @Test
+  void failureOfTheRunIsNamed() throws IOException {
+    Files.writeString(folder.resolve("wrong.raft"), "put x 1\nget x\nexpect 2\n");
+    assertThat(run("scenario run wrong.raft --report wrong.html").code())
+        .isNotEqualTo(ExitCode.DONE);
+
+    assertThat(run("explain --from wrong.html").err()).contains("has failed", "line 3: expect 2");
+  }
+
   /// Nodes forget their commit index when they restart.
   @Test
   void entryStaysCommittedWhenAllNodesRestart() throws IOException {

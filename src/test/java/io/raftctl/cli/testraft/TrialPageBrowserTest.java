@@ -52,6 +52,6 @@ class TrialPageBrowserTest {
       assertThat(browser.consoleWarnings()).isEmpty();
     }
     assertThat(html).contains("This step breaks the rule own-term-commit: ");
-    assertThat(RecordedPage.events(html)).as("explain --from reads it").isNotEmpty();
+    assertThat(RecordedPage.of(html).events()).as("explain --from reads it").isNotEmpty();
   }
 }

@@ -35,9 +35,8 @@ class ExplanationTruthTest {
   private final Set<String> checked = new HashSet<>();
 
   static LongStream seeds() {
-    long first = Long.getLong("raftctl.truth.seed", 1);
-    return LongStream.range(
-        first, first + Integer.getInteger("raftctl.truth.seeds", Depth.count(3, 200)));
+    long first = Long.getLong("truth.seed", 1);
+    return LongStream.range(first, first + Integer.getInteger("truth.seeds", Depth.count(3, 200)));
   }
 
   @ParameterizedTest

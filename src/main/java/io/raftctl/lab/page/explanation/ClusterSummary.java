@@ -172,7 +172,12 @@ record ClusterSummary(
         leader != null
             ? state(leader).obstacle() == null
             : reach.stream().anyMatch(id -> !has(id, Obstacle.DAMAGE, Obstacle.VOTE));
-    return isQuorumConnected() && (spareFollowers() < 0 || !canLead);
+    return isQuorumConnected()
+        && !(canLead && members.hasQuorum(id -> reach.contains(id) && confirmsLeader(id)));
+  }
+
+  private boolean confirmsLeader(NodeId id) {
+    return confirms(id) && (leader == null || state(id).term() <= state(leader).term());
   }
 
   /// How many of the connected voters may fail, whichever they are, while the others can still

@@ -5,6 +5,7 @@ import static io.raftctl.lab.page.explanation.Texts.say;
 import io.raftctl.health.WriteQuorum;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.NodeState;
+import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
@@ -93,7 +94,10 @@ public final class ExplainedRun implements Consumer<Event> {
   private void extendLeader(NodeState follower) {
     NodeId id = follower.election().leader();
     NodeState leader = id == null ? null : nodes.get(id);
-    if (leader == null || !leader.leads() || leader.term() != follower.term()) {
+    if (leader == null
+        || !leader.leads()
+        || leader.term() != follower.term()
+        || leader.isSilentFor(Obstacle.UNKNOWN)) {
       return;
     }
     boolean fromLeader = follower.termAt(follower.log().last()) == follower.term();

@@ -90,7 +90,7 @@ function extendCommitted(world, {commit, log}) {
 /** A busy leader reports its last index seldom. Its log has all committed entries, and all entries of its term that a follower has. */
 function extendLeader({nodes}, follower) {
   const leader = nodes[follower.leader];
-  if (leader?.role !== 'leader' || leader.term !== follower.term) return;
+  if (leader?.role !== 'leader' || leader.term !== follower.term || isUnknown(leader)) return;
   const shared = termAt(follower, follower.last) === follower.term ? follower.last : follower.commit;
   leader.last = Math.max(leader.last, shared);
 }

@@ -151,7 +151,7 @@ function cellOf(node, [from, end], leader) {
     known = to <= (isDown(node) ? node.snapshot : node.commit), // A snapshot is on the disk, and has only committed entries.
     isCut = from < stored && from <= node.snapshot, // The first of these folded entries are only in a snapshot.
     on = `e${term}.${to}`;
-  const rival = !player.predicts && to > node.commit && leader && leader.last >= to && termAt(leader, to) !== term,
+  const rival = !player.predicts && to > node.commit && leader && ![0, term].includes(termAt(leader, to)),
     says = from < to ? '×' + shortCount(to - (isCut ? stored : from) + 1) : labelOf(name);
   const terms = node.log
     .filter(([first], i) => first <= to && (node.log[i + 1]?.[0] ?? to + 1) > from)

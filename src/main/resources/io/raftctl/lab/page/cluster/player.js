@@ -228,6 +228,7 @@ addEventListener('click', ({target}) => {
 byId('post').onpointerdown = () => jump(player.time);
 function scrub({clientX}) {
   const x = clientX - byId('line').getBoundingClientRect().left;
+  if (chosen?.startsWith('m')) chosen = null; // A message belongs to its own moment.
   jump(axis().at(view.from + ((x - view.left) / view.width) * view.shown));
 }
 // Where a finger has touched the timeline, while it may still be scrolling the page; otherwise null.
@@ -262,6 +263,7 @@ function measure() {
   byId('card').style.setProperty('--player-height', byId('play').parentNode.offsetHeight + 'px');
   Object.assign(sizes, {
     em,
+    isLow: innerWidth > 820 && innerHeight <= 800, // As in page.css.
     scene: byId('scene').getBoundingClientRect(),
     width: byId('line').clientWidth,
     room,

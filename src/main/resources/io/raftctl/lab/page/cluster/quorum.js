@@ -83,9 +83,11 @@ const mayWin = ({obstacle}) => obstacle !== 'damage' && obstacle !== 'vote';
 const spareFollowers = ({reach, members}) => spareAmong(reach.filter(confirms), members);
 
 /** Whether writes do not work although a quorum is connected. */
-const refusesWrites = cluster =>
-  cluster.isQuorumConnected &&
-  (spareFollowers(cluster) < 0 || (cluster.leader ? cluster.leader.obstacle !== null : !cluster.reach.some(mayWin)));
+function refusesWrites({isQuorumConnected, leader, reach, members}) {
+  const canLead = leader ? leader.obstacle === null : reach.some(mayWin),
+    confirming = reach.filter(node => confirms(node) && (!leader || node.term <= leader.term));
+  return isQuorumConnected && !(canLead && isQuorum(confirming, members));
+}
 
 /**
  * How many of the connected voters may fail, whichever they are, while the others can still commit. The next leader may lack

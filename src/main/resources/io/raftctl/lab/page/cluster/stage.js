@@ -4,12 +4,12 @@
 const stage = {places: {}, drawn: new Map(), unused: new Set(), moving: false};
 const sizes = {}; // In pixels, measured when something changes its size, because measuring in every frame is slow.
 
-/** The labels of many nodes stand beside them, if the stage is wide enough. */
-const hasSideLabels = (count, width) => count > 5 && width > 500;
+/** The labels stand beside the nodes if these are many or the window is low, and the stage is wide enough. */
+const hasSideLabels = (count, width) => count > (sizes.isLow ? 3 : 5) && width > 500;
 
 /** The least height of the stage at which no node or label covers another one. */
 const heightMin = (count, width) =>
-  count < 4 ? 225 : count < 6 || hasSideLabels(count, width) ? 310 : 65 * count;
+  count < 4 ? 225 : hasSideLabels(count, width) ? (count < 6 ? 240 : 310) : count < 6 ? 310 : 65 * count;
 
 /** Places the nodes on a ring that fills the stage. Connected nodes have a common background, away from the others. */
 function arrange(world, width, height, size, passed) {
@@ -147,7 +147,8 @@ function drawBody(node, time, size, {all, members}, width) {
   set(body.timer, {r: size + 7, 'stroke-dasharray': `${100 * left} 100`});
   set(body.role, {...aside, y: side ? -2 : size + 27});
   set(body.more, {...aside, y: side ? 16 : size + 44});
-  write(body.role, members.voters.length && membership(node, members) === 'removed' ? 'not a member' : stateName(node));
+  const member = members.voters.length && membership(node, members);
+  write(body.role, member === 'removed' ? 'not a member' : member === 'learner' && is === 'follower' ? member : stateName(node));
   const need = isJoint(node) ? '' : `${width < 500 ? '/' : ' of '}${needed(node)}`,
     votes = asks ? `, ${node.votes.length}${need} votes` : '';
   write(body.more, alive(node) ? `term ${node.term}${votes}` : '');

@@ -33,7 +33,7 @@ function drawLine(world, time) {
     ids = [...run.joined].sort(inOrder);
   Object.assign(view, {left, width: width - left - 8, shown: span});
   const x = place,
-    rowHeight = 1.35 * em,
+    rowHeight = (sizes.isLow ? 1.1 : 1.35) * em,
     asked = run.calls.length || source.live,
     rowsTop = (asked ? 4.2 : 1.6) * em,
     foot = rowsTop + rowHeight * ids.length;
@@ -46,7 +46,7 @@ function drawLine(world, time) {
       'aria-valuenow': (time / 1e6).toFixed(1),
       'aria-valuetext': clock(time),
     });
-  const key = [view.from, span, run.events.length, width, ids.length, chosen, player.rate, dark()].join();
+  const key = [view.from, span, run.events.length, width, foot, chosen, player.rate, dark()].join();
   if (key === view.key) return;
   view.key = key;
 

@@ -149,7 +149,7 @@ class PageAndExplainTest {
     words.addAll(List.of("--report", page.toString()));
     assertThat(new Shell(Map.of()).run(words.toArray(String[]::new)).code())
         .isEqualTo(ExitCode.DONE);
-    List<Event> events = RecordedPage.events(Files.readString(page));
+    List<Event> events = RecordedPage.of(Files.readString(page)).events();
     browser.open(page.toUri().toString());
     browser.run(TEXTS);
 
