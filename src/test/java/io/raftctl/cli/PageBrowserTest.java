@@ -69,7 +69,8 @@ class PageBrowserTest {
                   """
                   const same = ({at}) => run.moments.filter(each => each.at === at);
                   const first = run.moments.find(each => each.at && same(each).length > 1);
-                  return same(first).map(it => [`#t=${it.at / 1e6}&event=${eventName(it)}`, it.text]);
+                  const link = it => `#t=${it.at / 1e6}&event=${eventName(it)}`;
+                  return same(first).map(it => [link(it), it.text]);
                   """);
       for (Object event : events) {
         browser.open(folder.resolve("page.html").toUri() + (String) ((List<?>) event).getFirst());

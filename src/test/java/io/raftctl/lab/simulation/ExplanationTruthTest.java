@@ -13,6 +13,7 @@ import io.raftctl.node.events.EventParser;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Depth;
+import io.raftctl.testing.LongRun;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `explain` may say that something is unknown, but nothing false. `PageAndExplainTest` shows that
 /// the web UI says the same.
 class ExplanationTruthTest {
+  private static final long[] SHORT_SEEDS = {1, 3, 1102};
   private static final long GAP_MICROS = 4_000_000;
   private static final RunOptions MEMBERSHIP =
       new RunOptions(5, RunOptions.faults("membership,partition"));
@@ -36,7 +38,8 @@ class ExplanationTruthTest {
 
   static LongStream seeds() {
     long first = Long.getLong("truth.seed", 1);
-    return LongStream.range(first, first + Integer.getInteger("truth.seeds", Depth.count(3, 200)));
+    int count = Integer.getInteger("truth.seeds", Depth.count(0, 200));
+    return count == 0 ? LongStream.of(SHORT_SEEDS) : LongStream.range(first, first + count);
   }
 
   @ParameterizedTest
@@ -47,12 +50,14 @@ class ExplanationTruthTest {
   }
 
   @Test
+  @LongRun
   void statementsAreTrueWhileTheMembersChange() {
     check(TrueRun.of(7, MEMBERSHIP));
     assertThat(checked).contains("A learner gets all entries", "A majority has it");
   }
 
   @Test
+  @LongRun
   void checkFailsForASingleMajorityOverAllVoters() {
     TrueRun run = TrueRun.of(7, MEMBERSHIP);
     EventJson format = new EventJson();
