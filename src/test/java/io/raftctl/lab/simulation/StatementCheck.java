@@ -108,6 +108,7 @@ final class StatementCheck {
             truth.running().stream()
                 .filter(has)
                 .allMatch(node -> core(node).commit() < entry.index()));
+    claim("The leader has not committed it", _ -> core(view.leader()).commit() < entry.index());
     claim("A majority has it", _ -> configurations().anyMatch(it -> TrueMoment.isQuorum(it, has)));
     claim(
         "(\\d+) of (\\d+) (old )?(?:new )?\\w+s ha(?:s|ve) it",
