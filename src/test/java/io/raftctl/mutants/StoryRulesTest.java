@@ -32,11 +32,13 @@ class StoryRulesTest {
     Mutant halfElects =
         majority(
             "half-elects",
-            "    return count > nodes.size() / 2;\n",
-            "    return 2 * count >= nodes.size();\n");
+            "io/raftctl/raft/quorum/Voters.java",
+            "    return nodes.size() / 2 + 1;\n",
+            "    return (nodes.size() + 1) / 2;\n");
     Mutant minorityCommits =
         majority(
             "minority-commits",
+            CONFIGURATION,
             "    return numbers[(numbers.length - 1) / 2];\n",
             "    return numbers[(numbers.length + 1) / 2];\n");
     return List.of(
@@ -57,8 +59,8 @@ class StoryRulesTest {
   }
 
   /// A mutant that miscounts a majority. `src/mutants` has only the bugs of other systems.
-  private static Mutant majority(String name, String was, String becomes) {
-    return new Mutant(name, 0, name, List.of(new Mutant.Edit(CONFIGURATION, was, becomes)));
+  private static Mutant majority(String name, String file, String was, String becomes) {
+    return new Mutant(name, 0, name, List.of(new Mutant.Edit(file, was, becomes)));
   }
 
   @Test

@@ -310,7 +310,7 @@ class ScenarioCommandTest {
     Run run = shell().run("scenario", "run", "mine.raft", "--report", "mine.html");
     assertThat(run.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(Files.readString(folder.resolve("mine.html")))
-        .contains("{\"title\":\"A \\u003ctitle>\",\"events\":[")
+        .contains("{\"title\":\"A \\u003ctitle>\",\"failure\":\"mine.raft, line 8 ended with")
         .containsSubsequence(
             "\"command\":\"put a 1\"",
             "\"what\":\"commits\"",

@@ -101,15 +101,17 @@ class LivePageBrowserTest {
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
       submit(browser, "put x 1");
       browser.awaitText("#answer", "OK");
-      record(browser, "#sentence");
 
       browser.press("b");
       browser.awaitText("#sentence", "writes wait for an election");
+      record(browser, "#sentence");
       browser.awaitText("#card .main", "is the leader of term");
       browser.awaitText("#findings", "blocked on request");
       browser.awaitText("#sentence", "2 of 3 nodes are connected: writes work");
 
-      assertThat(recorded(browser)).noneMatch(it -> it.contains("Writes do not work"));
+      assertThat(recorded(browser))
+          .isNotEmpty()
+          .noneMatch(it -> it.contains("Writes do not work"));
     }
   }
 

@@ -85,6 +85,8 @@ function turnTo(position) {
   byId('again').hidden = !questions.some(question => 'chosen' in question);
   remember();
   setInAddress('step', position + 1);
+  setInAddress('t', null);
+  history.replaceState(null, '', '#' + address); // At once, because a reload goes to the slide of the address.
   write(byId('progress'), `${position + 1} of ${slides.length}`);
   told.focus({preventScroll: true});
   told.scrollTop = 0;
