@@ -184,7 +184,7 @@ class TlsEndToEndTest {
                 "printf 'put app/c 3\\nput d 4\\n'"
                     + " | \"$RAFTCTL\" submit - --tls-ca certs/ca.crt --token-file token")
             .run();
-    assertThat(stream.out()).isEqualTo("OK\n");
+    assertThat(stream.out()).as(stream.err()).isEqualTo("OK\n");
     stream.assertExit(5);
 
     for (String id : List.of("1", "2")) {

@@ -109,9 +109,7 @@ class LivePageBrowserTest {
       browser.awaitText("#findings", "blocked on request");
       browser.awaitText("#sentence", "2 of 3 nodes are connected: writes work");
 
-      assertThat(recorded(browser))
-          .isNotEmpty()
-          .noneMatch(it -> it.contains("Writes do not work"));
+      assertThat(recorded(browser)).isNotEmpty().noneMatch(it -> it.contains("Writes do not work"));
     }
   }
 

@@ -182,12 +182,13 @@ final class InFlight {
     return expired;
   }
 
-  /// Removes and returns all; call [#lose] or [#refuseAll] first.
-  List<StreamRequest> abandon() {
-    List<StreamRequest> abandoned = new ArrayList<>(refused.values());
-    abandoned.addAll(waiting);
-    refused.clear();
-    waiting.clear();
+  /// Removes and returns the requests after a sequence that are not sent.
+  List<StreamRequest> abandonAfter(long sequence) {
+    Collection<StreamRequest> later = refused.tailMap(sequence, false).values();
+    List<StreamRequest> abandoned = new ArrayList<>(later);
+    later.clear();
+    waiting.stream().filter(request -> request.sequence() > sequence).forEach(abandoned::add);
+    waiting.removeIf(request -> request.sequence() > sequence);
     return abandoned;
   }
 

@@ -90,8 +90,9 @@ public final class StreamSender {
 
   private boolean closed;
 
-  /// Whether nothing more may be sent, because a command was not done.
-  private boolean stopped;
+  /// No command after this one may be sent, because it was not done; 0 if there is none. Earlier
+  /// commands may still wait for their next attempt.
+  private long firstFailed;
 
   /// The target of the last stream. All later ones go to the same cluster.
   private @Nullable Found target;
@@ -133,9 +134,11 @@ public final class StreamSender {
       return;
     }
     expire();
-    if (stopped) {
-      reason = "an earlier command was not done";
-      abandon(unavailable(reason));
+    if (firstFailed > 0) {
+      for (StreamRequest request : inFlight.abandonAfter(firstFailed)) {
+        reason = "an earlier command was not done";
+        end(request, unavailable(reason));
+      }
     }
     if (connection != null && inFlight.isSettled() && (leaving || inFlight.isHeld())) {
       leave(connection);
@@ -345,7 +348,7 @@ public final class StreamSender {
 
   /// Ends all requests that are not sent.
   private void abandon(Problem problem) {
-    inFlight.abandon().forEach(request -> end(request, problem));
+    inFlight.abandonAfter(0).forEach(request -> end(request, problem));
   }
 
   /// Ends a request that was not done: as indeterminate if it may have been accepted, else with
@@ -354,7 +357,9 @@ public final class StreamSender {
     if (request == null) {
       return; // The request has already timed out.
     }
-    stopped |= stopsAtFirstFailure;
+    if (stopsAtFirstFailure && (firstFailed == 0 || request.sequence() < firstFailed)) {
+      firstFailed = request.sequence();
+    }
     Outcome outcome =
         inFlight.giveUp(request)
             ? new Outcome.Indeterminate(

@@ -147,7 +147,7 @@ class InFlightTest {
     assertThat(inFlight.isDoubtful(1)).isTrue();
     assertThat(inFlight.isDoubtful(2)).isFalse();
     inFlight.lose();
-    assertThat(sequencesOf(inFlight.abandon())).containsExactly(4L);
+    assertThat(sequencesOf(inFlight.abandonAfter(0))).containsExactly(4L);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.raftctl.client.stream.logic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.Outcome;
@@ -10,8 +11,12 @@ import io.raftctl.client.logic.LeaderSearch;
 import io.raftctl.client.stream.logic.StreamSender.Sending;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,24 +36,32 @@ class StreamSenderTest {
     private final StreamSender sender;
     private final long hangsAtMillis;
     private long millis;
+    private LongConsumer answering;
 
     /// @param hangsAtMillis from this time on, a new connection never becomes ready
     RefusingNode(Duration timeout, long hangsAtMillis) {
-      this.sender = new StreamSender(this, timeout, false);
+      this.sender = new StreamSender(this, timeout, true);
+      this.answering = sequence -> sender.onFailed(sequence, FULL);
       this.hangsAtMillis = hangsAtMillis;
     }
 
     Outcome submit() {
-      List<Outcome> outcomes = new ArrayList<>();
-      sender.add(new byte[1], false, outcomes::add);
-      while (outcomes.isEmpty()) {
+      return submit(1).getFirst();
+    }
+
+    /// @return the outcomes in the order of the commands
+    List<Outcome> submit(int count) {
+      Outcome[] outcomes = new Outcome[count];
+      IntStream.range(0, count)
+          .forEach(i -> sender.add(new byte[1], false, it -> outcomes[i] = it));
+      while (Arrays.asList(outcomes).contains(null)) {
         millis++;
         List<Action> due = actions.stream().filter(it -> it.atMillis <= millis).toList();
         actions.removeAll(due);
         due.forEach(it -> it.work.run());
         sender.pump();
       }
-      return outcomes.getFirst();
+      return List.of(outcomes);
     }
 
     @Override
@@ -91,7 +104,7 @@ class StreamSenderTest {
 
         @Override
         public void send(List<Sending> batch, ClientSession session, long settledBelow) {
-          batch.forEach(it -> answer(() -> sender.onFailed(it.request().sequence(), FULL)));
+          batch.forEach(it -> answer(() -> answering.accept(it.request().sequence())));
         }
 
         @Override
@@ -118,6 +131,27 @@ class StreamSenderTest {
     Outcome outcome = new RefusingNode(Duration.ofSeconds(10), 1000).submit();
 
     assertThat(reasonOf(outcome)).endsWith("127.0.0.1:7001 did not answer in time");
+  }
+
+  @Test
+  void failureStopsOnlyTheLaterCommands() {
+    RefusingNode node = new RefusingNode(Duration.ofSeconds(10), Long.MAX_VALUE);
+    Set<Long> refused = new HashSet<>();
+    node.answering =
+        sequence -> {
+          if (sequence == 2) {
+            node.sender.onFailed(sequence, new Problem(ErrorCode.DENIED, "denied", ""));
+          } else if (refused.add(sequence)) {
+            node.sender.onFailed(sequence, FULL);
+          } else {
+            node.sender.onDone(sequence, 1, 1, true, "OK");
+          }
+        };
+
+    List<Outcome> outcomes = node.submit(3);
+
+    assertThat(outcomes.getFirst()).isInstanceOf(Outcome.Done.class);
+    assertThat(reasonOf(outcomes.getLast())).isEqualTo("an earlier command was not done");
   }
 
   private static String reasonOf(Outcome outcome) {
