@@ -16,6 +16,9 @@ const opening = readAddress();
 
 const setInAddress = (name, value) => (value ? address.set(name, value) : address.delete(name));
 
+/** After a reload, `history.state` tells this address from a link. */
+const writeAddress = () => history.replaceState({isOwn: true}, '', '#' + address);
+
 /** Soon writes the present view into the address. It names the event too, because several events may have one time. */
 function updateAddress() {
   clearTimeout(updateAddress.soon);
@@ -23,7 +26,7 @@ function updateAddress() {
     setInAddress('t', !player.follows && ((run.origin + player.time) / 1e6).toFixed(6));
     setInAddress('event', player.shown?.at === player.time && eventName(player.shown));
     setInAddress('on', chosen);
-    history.replaceState(null, '', '#' + address);
+    writeAddress();
   }, 200);
 }
 

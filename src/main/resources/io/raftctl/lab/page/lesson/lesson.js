@@ -86,7 +86,7 @@ function turnTo(position) {
   remember();
   setInAddress('step', position + 1);
   setInAddress('t', null);
-  history.replaceState(null, '', '#' + address); // At once, because a reload goes to the slide of the address.
+  writeAddress();
   write(byId('progress'), `${position + 1} of ${slides.length}`);
   told.focus({preventScroll: true});
   told.scrollTop = 0;
@@ -219,6 +219,7 @@ if (data.course) {
 
 /** The slide that the opening link names, or that has its moment; -1 if there is none. */
 function linkedPosition() {
+  if (history.state?.isOwn) return -1; // A reload goes to the stored slide.
   if (slides[opening.step - 1]) return opening.step - 1;
   return opening.at === null ? -1 : storySlides.findIndex(slide => slide.steps.at(-1).at >= opening.at);
 }
