@@ -6,7 +6,6 @@ import io.raftctl.node.duties.Duties;
 import io.raftctl.node.duties.DutyState;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.service.Background;
-import io.raftctl.service.budget.LastingRefusals;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
@@ -22,15 +21,11 @@ final class ConnectionLimit {
 
   private final Connections connections;
   private final DutyState duty;
-  private final LastingRefusals refusals;
-  private final DutyState requestDuty;
   private final Background background;
 
   ConnectionLimit(Connections connections, Duties duties, Background background) {
     this.connections = connections;
     this.duty = duties.add(Duty.ACCEPT_CONNECTIONS);
-    this.refusals = new LastingRefusals(connections.budget());
-    this.requestDuty = duties.add(Duty.ACCEPT_REQUESTS);
     this.background = background;
   }
 
@@ -40,18 +35,8 @@ final class ConnectionLimit {
         () -> {
           long files = openFilesMax();
           background.brieflyAfter(Duration.ZERO, () -> check(files));
-          checkRequests();
           start();
         });
-  }
-
-  private void checkRequests() {
-    String problem = refusals.check();
-    if (problem.isEmpty()) {
-      requestDuty.succeeded();
-    } else {
-      requestDuty.failed(problem);
-    }
   }
 
   private static long openFilesMax() {

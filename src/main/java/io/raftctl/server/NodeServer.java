@@ -14,6 +14,7 @@ import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.Readiness;
+import io.raftctl.node.duties.DutyState;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.snapshot.SnapshotSaver;
 import io.raftctl.node.time.NodeClock;
@@ -35,6 +36,7 @@ import io.raftctl.service.admin.HealthService;
 import io.raftctl.service.admin.LocalMember;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.LastingRefusals;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.service.peers.KnownMembers;
@@ -233,6 +235,9 @@ public final class NodeServer implements AutoCloseable {
     Connections connections =
         new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
     new ConnectionLimit(connections, node.duties(), background).start();
+    LastingRefusals refusals = new LastingRefusals(budget);
+    DutyState requests = node.duties().add(Duty.ACCEPT_REQUESTS);
+    background.every(Duration.ofSeconds(1), () -> refusals.reportTo(requests));
     node.duties().add(() -> traffic.corruptMessages().report(System.nanoTime()));
     node.duties()
         .add(() ->

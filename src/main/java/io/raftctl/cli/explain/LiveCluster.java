@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Address;
 import io.raftctl.api.Build;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
@@ -14,12 +15,13 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.health.ClusterHealth;
 import io.raftctl.health.Controls;
-import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.node.events.EventParser;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Explains a running cluster by its events and its health.
@@ -126,12 +128,14 @@ final class LiveCluster {
   /// The endpoints may be those of a local cluster although no file of it has named them.
   private ClusterHealth health() {
     ClusterHealth health = cluster.health();
+    List<Address> members =
+        health.members().values().stream()
+            .flatMap(address -> Stream.ofNullable(Address.endpointOrNull(address)))
+            .toList();
     boolean isLocal =
         health.controls() == Controls.HOSTS
             && ClusterRegistry.ofUser(report.console().env()).list().stream()
-                .filter(ClusterDescription::running)
-                .flatMap(local -> local.nodes().stream())
-                .anyMatch(node -> health.members().containsValue(node.address()));
+                .anyMatch(local -> local.runsAt(members));
     return isLocal ? health.with(Controls.SHELL) : health;
   }
 }

@@ -1,6 +1,5 @@
 package io.raftctl.cli.local;
 
-import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
@@ -83,13 +82,7 @@ final class LocalClusterOption {
 
   private static List<ClusterDescription> serving(
       Endpoints endpoints, List<ClusterDescription> clusters) {
-    return clusters.stream()
-        .filter(ClusterDescription::running)
-        .filter(it ->
-            it.nodes().stream()
-                .map(node -> Address.parseEndpoint(node.address()))
-                .anyMatch(node -> endpoints.all().stream().anyMatch(node::isSameAs)))
-        .toList();
+    return clusters.stream().filter(it -> it.runsAt(endpoints.all())).toList();
   }
 
   /// A detached cluster counts as running even if all its nodes were killed.

@@ -1,9 +1,9 @@
 package io.raftctl.service.budget;
 
+import io.raftctl.node.duties.DutyState;
 import java.util.List;
 
-/// Finds the shares of a [Budget] that keep refusing clients. One thread calls [#check] every
-/// second.
+/// Finds the shares of a [Budget] that keep refusing clients.
 ///
 /// A share is refusing from a refusal until some of its memory is returned, even if no client asks
 /// meanwhile. That is a problem if it was so in three of the last 30 seconds.
@@ -42,8 +42,20 @@ public final class LastingRefusals {
     this.budget = budget;
   }
 
+  /// Must be called every second, by one thread.
+  public void reportTo(DutyState duty) {
+    String problem = check();
+    if (problem.isEmpty()) {
+      duty.succeeded();
+    } else {
+      duty.failed(problem);
+    }
+  }
+
+  /// Counts one more second.
+  ///
   /// @return the problem; empty if there is none
-  public String check() {
+  String check() {
     shares.forEach(this::passSecond);
     return shares.stream()
         .filter(history -> Integer.bitCount(history.seconds) >= SECONDS_MIN)

@@ -13,7 +13,6 @@ import io.raftctl.node.events.EventParser;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Depth;
-import io.raftctl.testing.LongRun;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,8 +30,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ExplanationTruthTest {
   private static final long[] SHORT_SEEDS = {1, 3, 1102};
   private static final long GAP_MICROS = 4_000_000;
+  private static final long MEMBERSHIP_SEED = 9;
   private static final RunOptions MEMBERSHIP =
-      new RunOptions(5, RunOptions.faults("membership,partition"));
+      new RunOptions(4, RunOptions.faults("membership,partition"));
 
   private final Set<String> checked = new HashSet<>();
 
@@ -50,16 +50,14 @@ class ExplanationTruthTest {
   }
 
   @Test
-  @LongRun
   void statementsAreTrueWhileTheMembersChange() {
-    check(TrueRun.of(7, MEMBERSHIP));
+    check(TrueRun.of(MEMBERSHIP_SEED, MEMBERSHIP));
     assertThat(checked).contains("A learner gets all entries", "A majority has it");
   }
 
   @Test
-  @LongRun
   void checkFailsForASingleMajorityOverAllVoters() {
-    TrueRun run = TrueRun.of(7, MEMBERSHIP);
+    TrueRun run = TrueRun.of(MEMBERSHIP_SEED, MEMBERSHIP);
     EventJson format = new EventJson();
     EventParser parser = new EventParser();
     run.events.replaceAll(event -> {

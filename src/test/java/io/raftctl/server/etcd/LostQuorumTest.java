@@ -92,6 +92,9 @@ class LostQuorumTest {
       try (OutputStream out = Files.newOutputStream(file)) {
         var pieces =
             MaintenanceGrpc.newBlockingStub(node).snapshot(SnapshotRequest.getDefaultInstance());
+        ByteString first = pieces.next().getBlob();
+        assertThat(first.size()).isEqualTo(512 << 10);
+        first.writeTo(out);
         while (pieces.hasNext()) {
           pieces.next().getBlob().writeTo(out);
         }

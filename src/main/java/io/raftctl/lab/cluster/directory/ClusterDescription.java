@@ -1,5 +1,6 @@
 package io.raftctl.lab.cluster.directory;
 
+import io.raftctl.api.Address;
 import io.raftctl.system.process.ProcessIdentity;
 import io.raftctl.system.terminal.UserShell;
 import java.nio.file.Path;
@@ -88,6 +89,14 @@ public record ClusterDescription(
   /// Whether any of its processes runs. After a kill of the supervisor, nodes run on for a moment.
   public boolean running() {
     return state() != State.STOPPED || nodes.stream().anyMatch(NodeDescription::running);
+  }
+
+  /// Whether it runs, and has a node at one of the addresses.
+  public boolean runsAt(List<Address> addresses) {
+    return running()
+        && nodes.stream()
+            .map(node -> Address.parseEndpoint(node.address()))
+            .anyMatch(node -> addresses.stream().anyMatch(node::isSameAs));
   }
 
   /// The supervisor, the keeper and the nodes, as far as they have been started.
