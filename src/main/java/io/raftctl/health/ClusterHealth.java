@@ -96,12 +96,36 @@ public record ClusterHealth(
         }
       }
     }
+    for (NodeHealth node : nodes) {
+      if (node.measurements().voters().contains(node.id())
+          && needsSnapshot(node)
+          && all.stream().noneMatch(it -> node.id().equals(it.node()))) {
+        all.add(awaitedSnapshot(node));
+      }
+    }
     if (nodes.stream().map(node -> node.measurements().version()).distinct().count() > 1) {
       all.add(mixedVersions());
     }
     mixedTimeouts().ifPresent(all::add);
     all.sort(Comparator.comparing(HealthFinding::kind));
     return all;
+  }
+
+  /// Whether the leader's log no longer has the node's next entry.
+  boolean needsSnapshot(NodeHealth node) {
+    String leader = node.status().leader();
+    long next = node.status().lastIndex() + 1;
+    return leader != null
+        && node(leader).stream()
+            .anyMatch(it -> next < it.status().details().storage().firstIndex());
+  }
+
+  private static HealthFinding awaitedSnapshot(NodeHealth node) {
+    return new HealthFinding(
+        Kind.LAGGING_FOLLOWER,
+        node.id(),
+        "Node %s is so far behind that it needs a snapshot.".formatted(node.id()),
+        "Wait until it has received the snapshot.");
   }
 
   /// Several nodes may report the same problem of the cluster, or of one peer.

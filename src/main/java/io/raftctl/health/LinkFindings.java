@@ -223,7 +223,7 @@ final class LinkFindings {
     if (cluster.controls() != Controls.HOSTS) {
       return "";
     }
-    return cluster.quorum().leader() != null
+    return cluster.quorum().writesWork()
         ? " If it is gone for good, run 'raftctl member remove %s'.".formatted(target)
         : " If a majority is gone for good, use 'raftctl recover' (docs/operate/recovery.md).";
   }

@@ -103,8 +103,8 @@ final class PeerFindings {
       add(
           Kind.LAGGING_FOLLOWER,
           "Node %s is %d entries behind the leader%s.".formatted(peer.id(), follower.lag(), time),
-          "Wait if LAG falls in 'raftctl status --watch'. Otherwise check its disk, and the"
-              + " bandwidth of its link.");
+          "Wait if it is receiving a snapshot, or if LAG falls in 'raftctl status --watch'."
+              + " Otherwise check its disk, and the bandwidth of its link.");
     }
   }
 

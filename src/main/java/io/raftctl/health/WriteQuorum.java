@@ -135,6 +135,7 @@ public final class WriteQuorum {
         cluster.node(voter).stream()
             .anyMatch(it ->
                 !it.measurements().has(Consequence.DELAYS_COMMITS)
+                    && !cluster.needsSnapshot(it)
                     && !it.status().details().state().equals("stopping"));
     return runs
         && cluster.node(Objects.requireNonNull(leader)).stream()

@@ -99,6 +99,7 @@ class ClusterHealthTest {
           2>3.failure=timeout | 0 | one-way-link | Node 2 cannot reach node 3
           2>3.failure=timeout 3>2.failure=timeout | 0 | unreachable | fails too
           1>3.behindMillis=9000 | 0 | lagging-follower | has not kept up for 9 s
+          1.firstIndex=50 1.lastIndex=60 2.lastIndex=49 | 0 | lagging-follower | Node 3 is so far
           1>3.recentRestarts=3 2>3.recentRestarts=4 | 1 | frequent-restarts | restarted 3 times
           1>3.latePercent=40 1.retransmittedPercent=9 | 0 | packet-loss | 40% were late
           2>1.failure=certificate 2>3.failure=certificate | 0 | wrong-certificate | Give node 2
@@ -151,6 +152,13 @@ class ClusterHealthTest {
     assertThat(health.with(controls).findings().toString())
         .contains(remedy)
         .doesNotContain("systemctl", "member remove");
+  }
+
+  @Test
+  void removalIsNoRemedyWithoutAMajority() throws JsonParserException {
+    ClusterHealth health = health("1>3.failure=refused 1>2.stalledMillis=5000", "1", "2");
+
+    assertThat(health.findings().toString()).contains("recover").doesNotContain("member remove");
   }
 
   @Test

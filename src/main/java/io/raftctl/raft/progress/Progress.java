@@ -324,6 +324,9 @@ public final class Progress {
       if (!inflight.isEmpty()) {
         probeAgain();
       }
+      if (transfer != null) {
+        transfer.peerHasReturned();
+      }
     }
     silentTicks = 0;
   }

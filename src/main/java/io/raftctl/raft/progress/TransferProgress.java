@@ -94,10 +94,20 @@ public final class TransferProgress {
     quietTicks++;
     if (quietTicks > timeoutTicks << doublings) {
       doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
-      quietTicks = 0;
-      probing = true;
-      stored = reported;
-      next = stored;
+      probeAgain();
     }
+  }
+
+  /// Called when a silent peer answers again. It may have been down for all parts so far.
+  void peerHasReturned() {
+    doublings = 0;
+    probeAgain();
+  }
+
+  private void probeAgain() {
+    quietTicks = 0;
+    probing = true;
+    stored = reported;
+    next = stored;
   }
 }

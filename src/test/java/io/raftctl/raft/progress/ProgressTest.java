@@ -157,6 +157,19 @@ class ProgressTest {
     }
   }
 
+  @Test
+  void peerThatWasDownGetsItsSnapshotAtOnce() {
+    TransferProgress transfer = progress.transferOf(new Snapshot(new EntryId(1, 10), 100, 0));
+    tick(20 * ELECTION_TICKS);
+    transfer.sent(20);
+    assertThat(transfer.maySend(WINDOW)).isFalse();
+
+    answerHeartbeats(1);
+
+    assertThat(transfer.maySend(WINDOW)).isTrue();
+    assertThat(transfer.next()).isZero();
+  }
+
   /// A joining node that makes no progress is removed, but loading a large snapshot takes minutes.
   @Test
   void peerWithAPartOfASnapshotStandsStillMoreSlowlyWhileItAnswers() {
