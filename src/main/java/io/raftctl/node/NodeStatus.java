@@ -1,6 +1,7 @@
 package io.raftctl.node;
 
 import io.raftctl.api.status.NodeReport;
+import io.raftctl.raft.DivergenceCheck;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
@@ -29,7 +30,8 @@ public record NodeStatus(
     Obstacles obstacles,
     Configuration members,
     Configuration committedMembers,
-    SortedSet<NodeId> membersWithOldFormats) {
+    SortedSet<NodeId> membersWithOldFormats,
+    DivergenceCheck divergence) {
   /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
   /// @param lastTerm the term of the last entry; 0 for an empty log
   /// @param snapshotIndex the last entry in the newest snapshot, or 0
@@ -67,7 +69,8 @@ public record NodeStatus(
         new Obstacles(Damage.NONE, false, false, null),
         Configuration.EMPTY,
         Configuration.EMPTY,
-        Collections.emptySortedSet());
+        Collections.emptySortedSet(),
+        DivergenceCheck.NONE);
   }
 
   /// @param leaderContactNanos see the record
@@ -89,7 +92,8 @@ public record NodeStatus(
         new Obstacles(raft.damage(), loop.isDiskFull(), loop.isMemoryFull(), raft.awaitedTerms()),
         raft.members(),
         raft.committedMembers(),
-        raft.membersWithOldFormats());
+        raft.membersWithOldFormats(),
+        raft.divergence());
   }
 
   public NodeReport report(boolean isBlocked, Set<String> cutLinks, NodeReport.Details details) {

@@ -30,7 +30,7 @@ final class StatusNotices {
   }
 
   void notice(NodeStatus before, NodeStatus now) {
-    if (!before.members().equals(now.members())) {
+    if (!before.members().hasSameMembers(now.members())) {
       listener.membersChanged(now.members());
       noticeRejoins(now.id(), before.members(), now.members());
     }

@@ -152,7 +152,7 @@ final class Election {
         && !state.isRolledBack
         && !state.members().learners().contains(state.id())
         && state.trustsItself()
-        && state.room.takes(opening())
+        && state.room.takes(opening(state.log.lastIndex() + 1))
         && state.configurations.votesSince(state.commitIndex, state.id());
   }
 
@@ -326,7 +326,7 @@ final class Election {
     RaftConfig.Restored restored = state.config.restored();
     boolean restores = restored != null && state.log.lastIndex() < restored.entryIndex();
     long needed = restores ? DiskSpace.bytesOf(RestoreEntry.BYTES) : 0;
-    return state.room.without(opening()).bytes() >= needed;
+    return state.room.without(opening(state.log.lastIndex() + 1)).bytes() >= needed;
   }
 
   /// Becomes the leader, and opens the term with an entry of its own. Only a commit in its own term
@@ -340,7 +340,7 @@ final class Election {
     state.role = leader;
     answerTransfer(state.id());
     appendRestoreEntryIfDue(leader); // An earlier leader may have passed on only its first entry.
-    state.append(leader, opening());
+    state.append(leader, opening(first));
     appendRestoreEntryIfDue(leader);
   }
 
@@ -353,20 +353,23 @@ final class Election {
     }
   }
 
-  /// Creates the entry that opens a term. It is empty, unless it records something about the
-  /// members. The first entry of a cluster records their incarnations, so that every node that
-  /// holds any entry of the cluster knows on which members a quorum may rest. The first entry of
-  /// every term may record newer formats, and raises an old log to the floor.
+  /// Creates the entry that opens a term. It adds this term to the openings of the log; with older
+  /// formats it is usually empty. The first entry of a cluster also records the incarnations of the
+  /// members, so that every node that holds any entry of the cluster knows on which members a
+  /// quorum may rest. The first entry of every term may record newer formats, and raises an old log
+  /// to the floor.
   ///
   /// It does not change the voters, so no commit in this term is needed before it.
-  private Entry opening() {
+  private Entry opening(long firstIndex) {
     Configuration now = state.members();
     boolean first = beginsCluster() && now.hasQuorum(state.seenIncarnations::containsKey);
     Configuration recorded =
         state.withCommonFormats(first ? now.recording(state.seenIncarnations) : now);
-    return recorded.equals(now)
+    Configuration opened = state.withOpening(recorded, firstIndex);
+    return opened.equals(now)
         ? state.next(Entry.Kind.NO_OP, new byte[0])
-        : state.next(Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(recorded));
+        : state.next(
+            Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(opened, recorded.equals(now)));
   }
 
   /// Called once a tick on a node that has lost its term and vote: asks the members that have not

@@ -1,5 +1,6 @@
 package io.raftctl.raft;
 
+import io.raftctl.raft.members.ConfigurationFormat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -52,6 +53,11 @@ public record Entry(EntryId id, Kind kind, byte[] data) {
 
   public long term() {
     return id.term();
+  }
+
+  /// The kind that people see: a configuration that only opens a term is a no-op.
+  public Kind shownKind() {
+    return kind == Kind.CONFIGURATION && ConfigurationFormat.isNoOp(data) ? Kind.NO_OP : kind;
   }
 
   /// The data and the overhead, in bytes.

@@ -4,7 +4,9 @@ import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.TermOpenings.Opening;
 import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the messages of other histories and of wrong data directories away from the rest of the
@@ -21,6 +23,9 @@ final class IdentityCheck {
 
   private Configuration identified;
 
+  /// The openings of the log, at the time of `identified`.
+  private SortedMap<Long, Opening> openings;
+
   /// The cluster of the first leader that this node has followed without an identity. The node may
   /// have a part of that leader's snapshot, so it follows no other cluster.
   private ClusterIdentity followed = ClusterIdentity.NONE;
@@ -30,6 +35,7 @@ final class IdentityCheck {
     this.election = election;
     this.identified = state.members();
     this.own = identify(state);
+    this.openings = state.configurations.openings();
   }
 
   /// This node's identity. It is the same object until the configuration changes.
@@ -38,8 +44,16 @@ final class IdentityCheck {
     if (identified != state.members() || own.isRolledBack() != state.isRolledBack) {
       identified = state.members();
       own = identify(state);
+      openings = state.configurations.openings();
     }
     return own;
+  }
+
+  /// A node that has lost its term does not know in which terms its entries were committed.
+  DivergenceCheck divergence() {
+    var _ = own();
+    long term = state.remembers() ? state.term : Long.MAX_VALUE;
+    return new DivergenceCheck(openings, state.log.idAt(state.commitIndex), term);
   }
 
   /// This node's cluster, or that of its leader while its own log has none.
@@ -57,7 +71,8 @@ final class IdentityCheck {
         members.incarnations(),
         members.rejoinsOf(config.id()),
         config.mayRejoin(),
-        state.isRolledBack);
+        state.isRolledBack,
+        members.openings());
   }
 
   private static ClusterIdentity clusterOf(Configuration members, RaftConfig config) {
@@ -78,6 +93,9 @@ final class IdentityCheck {
     Message message = received.message();
     NodeIdentity sender = received.sender();
     if (state.isRolledBack || isForeign(message, sender)) {
+      return false;
+    }
+    if (sender != null && divergence().hasDiverged(sender.openings())) {
       return false;
     }
     if (isForOtherDirectory(message, sender)) {

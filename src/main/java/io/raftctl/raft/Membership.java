@@ -78,7 +78,7 @@ final class Membership {
       state.out.refused(request.ticket(), Effects.Reason.TRANSFERRING, state.id());
     } else if (!isSettled(leader) || isRequested(leader)) {
       state.out.refused(request.ticket(), Effects.Reason.CHANGE_UNDER_WAY, state.id());
-    } else if (!state.members().equals(request.before())) {
+    } else if (!state.members().hasSameMembers(request.before())) {
       state.out.refused(request.ticket(), Effects.Reason.MEMBERS_CHANGED, state.id());
     } else {
       begin(leader, request);
@@ -334,7 +334,8 @@ final class Membership {
       return false; // The usual case, checked in every turn.
     }
     Configuration recorded = state.withCommonFormats(now.recording(state.seenIncarnations));
-    return !recorded.equals(now) && append(leader, recorded) != null;
+    return !recorded.equals(now)
+        && append(leader, state.withOpening(recorded, leader.firstIndex)) != null;
   }
 
   /// The members that hold back the newest formats: they have sent an older version, or none.

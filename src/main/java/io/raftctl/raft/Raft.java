@@ -377,6 +377,11 @@ public final class Raft {
     return identities.cluster();
   }
 
+  /// The check by this node's log as it is now.
+  public DivergenceCheck divergence() {
+    return identities.divergence();
+  }
+
   public long term() {
     return state.term;
   }

@@ -8,6 +8,7 @@ import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.Configurations;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.TermOpenings.Opening;
 import io.raftctl.raft.progress.DurableIndex;
 import io.raftctl.raft.progress.Progress;
 import java.util.List;
@@ -200,6 +201,17 @@ final class RaftState {
         members().incarnations().isEmpty()
             ? ClusterIdentity.founded(config.origin(), next.voters(), next.incarnations())
             : new ClusterIdentity(ClusterIdentity.Kind.UPGRADED, 0, next.incarnations()));
+  }
+
+  /// The configuration with the opening of this term, if the formats allow one.
+  ///
+  /// @param firstIndex the first entry of this term
+  Configuration withOpening(Configuration now, long firstIndex) {
+    if (now.formats() < FormatVersion.RELEASE_0_8 || now.openings().lastTerm() == term) {
+      return now;
+    }
+    Opening opening = new Opening(new EntryId(term, firstIndex), run);
+    return now.withOpenings(now.openings().followedBy(opening));
   }
 
   /// Never less than the recorded version.

@@ -19,6 +19,11 @@ public record Expulsion(Problem problem, RefusalKind kind, @Nullable FormerClust
     this(problem, kind, null);
   }
 
+  /// Whether the node must never use its data directory again.
+  public boolean outdatesDirectory() {
+    return kind == RefusalKind.OUTDATED || kind == RefusalKind.DIVERGED;
+  }
+
   public static Expulsion of(PeerRefusal refusal) {
     return new Expulsion(new Problem(ErrorCode.DENIED, refusal.why(), ""), refusal.kind());
   }

@@ -8,6 +8,9 @@ public enum RefusalKind {
   /// The clusters have the same name, but were founded apart.
   OTHER_HISTORY,
 
+  /// The logs of the two nodes have diverged, because a majority was rolled back.
+  DIVERGED,
+
   /// The leader has never had the refused node as a member.
   UNKNOWN_NODE,
   /// The refused node was removed, and no operator has added it again.

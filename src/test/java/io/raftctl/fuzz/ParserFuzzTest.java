@@ -17,6 +17,7 @@ import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.CommandText;
@@ -90,7 +91,8 @@ class ParserFuzzTest {
               new TreeMap<>(Map.of(new NodeId("2"), 77L)),
               FormatVersion.NEWEST,
               ClusterIdentity.NONE,
-              new TreeMap<>()));
+              new TreeMap<>(),
+              TermOpenings.NONE));
 
   private static final byte[] ENVELOPE =
       CommandEnvelope.encode(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.NodeLog;
 import io.raftctl.node.time.NodeClock;
+import io.raftctl.raft.DivergenceCheck;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
@@ -100,6 +101,7 @@ class StatusNoticesTest {
         new NodeStatus.Obstacles(Damage.NONE, false, false, null),
         members,
         members,
-        new TreeSet<>());
+        new TreeSet<>(),
+        DivergenceCheck.NONE);
   }
 }

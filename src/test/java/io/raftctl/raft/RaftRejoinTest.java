@@ -25,6 +25,7 @@ import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.raft.role.NodeRole;
 import java.util.Collections;
 import java.util.List;
@@ -109,7 +110,7 @@ class RaftRejoinTest {
   void nodeAcknowledgesItsEntriesOnceItCountsAgain(boolean loses) {
     CoreCluster cluster = new CoreCluster(ALL, 2);
     cluster.campaign(1);
-    loseHardState(cluster, 2);
+    cluster.restartWithoutHardState(2);
     cluster.propose(1, "x");
     cluster.tick(2, 1);
     cluster.deliver(AppendEntries.class::isInstance);
@@ -244,7 +245,9 @@ class RaftRejoinTest {
             .orElseThrow()
             .number();
     var records = new TreeMap<>(Map.of(id(3), 7L));
-    var knowsReturn = new NodeIdentity(id(2), 5, ClusterIdentity.NONE, records, 0, false, false);
+    var knowsReturn =
+        new NodeIdentity(
+            id(2), 5, ClusterIdentity.NONE, records, 0, false, false, TermOpenings.NONE);
 
     late.receive(reply(4, 1, number, "1,2,4"));
     late.step(
@@ -264,7 +267,15 @@ class RaftRejoinTest {
     late.receive(heartbeat(2, 1, 1, 1, 2));
     late.tick(2 * ELECTION_TICKS);
     var candidate =
-        new NodeIdentity(id(3), 7, ClusterIdentity.NONE, new TreeMap<>(), returns, false, false);
+        new NodeIdentity(
+            id(3),
+            7,
+            ClusterIdentity.NONE,
+            new TreeMap<>(),
+            returns,
+            false,
+            false,
+            TermOpenings.NONE);
 
     late.step(
         new Input.Received(
@@ -307,7 +318,7 @@ class RaftRejoinTest {
     List<Message> votes = cluster.take(CoreCluster.to(3));
     assertThat(votes).map(Shorthand::withoutRun).containsExactly(vote(2, 3, 2, true));
     cluster.cut("1 2");
-    loseHardState(cluster, 2);
+    cluster.restartWithoutHardState(2);
     removal.forEach(cluster::deliver);
     for (int tick = 0; tick < 2 * ELECTION_TICKS; tick++) {
       cluster.tick(1, 1);
@@ -332,7 +343,7 @@ class RaftRejoinTest {
     List<Message> votes = cluster.take(CoreCluster.to(2));
     assertThat(votes).map(Shorthand::withoutRun).containsExactly(vote(3, 2, 4, true));
     cluster.drop(_ -> true);
-    loseHardState(cluster, 3);
+    cluster.restartWithoutHardState(3);
     for (int question = 0; question < 2; question++) {
       cluster.tick(3, Shorthand.HEARTBEAT_TICKS);
       cluster.deliverAll();
@@ -359,7 +370,7 @@ class RaftRejoinTest {
     String[] logs = Collections.nCopies(last + 1, log).toArray(String[]::new);
     CoreCluster cluster = new CoreCluster(ALL, RaftConfig.Limits.DEFAULT, logs);
     cluster.crash(last + 1);
-    loseHardState(cluster, last);
+    cluster.restartWithoutHardState(last);
     letTimePass(cluster, 8 * ELECTION_TICKS);
     assertThat(cluster.raft(last).awaitedTerms()).isNull();
   }
@@ -389,18 +400,10 @@ class RaftRejoinTest {
   /// Other messages that are on their way are lost.
   private static void loseAndRegainHardState(CoreCluster cluster, int node) {
     cluster.drop(_ -> true);
-    loseHardState(cluster, node);
+    cluster.restartWithoutHardState(node);
     cluster.tick(node, 1);
     cluster.deliverAll();
     assertThat(cluster.raft(node).awaitedTerms()).isNull();
-  }
-
-  /// Crashes a node, and starts it again without its term and vote.
-  private static void loseHardState(CoreCluster cluster, int node) {
-    cluster.crash(node);
-    cluster.node(node).disk.write(0, HardState.LOST, List.of());
-    cluster.node(node).disk.sync(0);
-    cluster.restart(node);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.time.NodeClock;
+import io.raftctl.raft.DivergenceCheck;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
@@ -94,6 +95,7 @@ public final class EchoNode extends Node implements AutoCloseable {
 
   public volatile Configuration members;
   public volatile @Nullable NodeIdentity identity;
+  public volatile DivergenceCheck divergence = DivergenceCheck.NONE;
   public volatile boolean isFoundingBlocked;
 
   /// The committed members; null if all members are committed.
@@ -251,7 +253,8 @@ public final class EchoNode extends Node implements AutoCloseable {
         new NodeStatus.Obstacles(Damage.NONE, diskFull, memoryFull, null),
         members,
         committed == null ? members : committed,
-        Collections.emptySortedSet());
+        Collections.emptySortedSet(),
+        divergence);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.TermOpenings;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +35,8 @@ class MemberAddressesTest {
             new TreeMap<>(),
             FormatVersion.FIRST,
             ClusterIdentity.NONE,
-            new TreeMap<>());
+            new TreeMap<>(),
+            TermOpenings.NONE);
     Map<NodeId, Address> settings = Map.of(ONE, OLD, TWO, ALIAS, new NodeId("9"), OLD);
     assertThat(MemberAddresses.of(members, settings)).isEqualTo(Map.of(ONE, NEW, TWO, ALIAS));
     assertThat(MemberAddresses.of(Configuration.of(List.of(THREE)), settings)).isEmpty();

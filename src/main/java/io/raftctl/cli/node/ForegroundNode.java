@@ -130,7 +130,7 @@ public final class ForegroundNode {
     if (reason.former() != null) {
       return settings.returningTo(reason.former());
     }
-    return reason.kind() == RefusalKind.OUTDATED ? settings : null;
+    return reason.outdatesDirectory() ? settings : null;
   }
 
   private void awaitEnd() {
@@ -157,6 +157,7 @@ public final class ForegroundNode {
       case LOST_DISK ->
           "check --data-dir and that its volume is mounted; if the data are gone, add --rejoin";
       case OUTDATED -> OutdatedDirectory.ADVICE;
+      case DIVERGED -> OutdatedDirectory.ADVICE_IF_DIVERGED;
       case DUPLICATE ->
           "correct --id; to copy a cluster, use 'raftctl snapshot restore' or 'raftctl recover'";
       default -> otherwise;

@@ -25,7 +25,7 @@ public final class EntryJson {
   /// @param applied whether the command was applied, or null if that is unknown
   public static JsonObject of(Entry entry, @Nullable Boolean applied) {
     JsonObject json = JsonData.of("index", entry.index()).and("term", entry.term());
-    switch (entry.kind()) {
+    switch (entry.shownKind()) {
       case NO_OP -> addNoOp(entry.data(), json);
       case CONFIGURATION -> addConfiguration(entry.data(), json);
       case COMMAND -> addCommand(entry.data(), applied, json);

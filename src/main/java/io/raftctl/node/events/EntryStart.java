@@ -16,7 +16,7 @@ public record EntryStart(Entry.Kind kind, byte[] data, boolean whole) implements
 
   public static EntryStart of(Entry entry) {
     return new EntryStart(
-        entry.kind(),
+        entry.shownKind(),
         Arrays.copyOf(entry.data(), Math.min(entry.data().length, BYTES_MAX)),
         entry.data().length <= BYTES_MAX);
   }

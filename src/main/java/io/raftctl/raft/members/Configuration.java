@@ -33,6 +33,7 @@ import java.util.function.ToLongFunction;
 /// @param identity [ClusterIdentity#NONE] until the formats allow one; then it never changes
 /// @param rejoins how often each node has replaced its data directory or was added again, without
 ///   those that never did
+/// @param openings empty until the formats allow them
 public record Configuration(
     SortedSet<NodeId> voters,
     SortedSet<NodeId> outgoing,
@@ -43,7 +44,8 @@ public record Configuration(
     SortedMap<NodeId, Long> incarnations,
     int formats,
     ClusterIdentity identity,
-    SortedMap<NodeId, Long> rejoins) {
+    SortedMap<NodeId, Long> rejoins,
+    TermOpenings openings) {
   /// The configuration of a node that waits to join a cluster. It has no voters, so no decision is
   /// possible.
   public static final Configuration EMPTY = of(new TreeSet<>());
@@ -102,7 +104,8 @@ public record Configuration(
         new TreeMap<>(),
         FormatVersion.FIRST,
         ClusterIdentity.NONE,
-        new TreeMap<>());
+        new TreeMap<>(),
+        TermOpenings.NONE);
   }
 
   private static SortedSet<NodeId> copy(SortedSet<NodeId> nodes) {
@@ -185,19 +188,29 @@ public record Configuration(
     known.keySet().retainAll(members());
     known.putAll(incarnations);
     return new Configuration(
-        voters, outgoing, learners, removed, joining, addresses, known, formats, identity, rejoins);
+        voters, outgoing, learners, removed, joining, addresses, known, formats, identity, rejoins,
+        openings);
   }
 
   /// The same configuration, in which the cluster may write formats of this version.
   public Configuration withFormats(int version) {
-    return with(version, identity);
+    return with(version, identity, openings);
   }
 
   public Configuration withIdentity(ClusterIdentity permanent) {
-    return with(formats, permanent);
+    return with(formats, permanent, openings);
   }
 
-  private Configuration with(int version, ClusterIdentity permanent) {
+  public Configuration withOpenings(TermOpenings others) {
+    return with(formats, identity, others);
+  }
+
+  /// Whether the two differ at most in their openings.
+  public boolean hasSameMembers(Configuration other) {
+    return equals(other) || withOpenings(other.openings).equals(other);
+  }
+
+  private Configuration with(int version, ClusterIdentity permanent, TermOpenings others) {
     return new Configuration(
         voters,
         outgoing,
@@ -208,7 +221,8 @@ public record Configuration(
         incarnations,
         version,
         permanent,
-        rejoins);
+        rejoins,
+        others);
   }
 
   public long rejoinsOf(NodeId node) {
@@ -239,7 +253,8 @@ public record Configuration(
         records,
         formats,
         identity,
-        counts);
+        counts,
+        openings);
   }
 
   /// Whether the nodes for which `agrees` holds are a majority. Without voters there is none.
@@ -293,7 +308,8 @@ public record Configuration(
         without(incarnations, former),
         formats,
         identity,
-        rejoins);
+        rejoins,
+        openings);
   }
 
   /// The values of all members except `excluded`.

@@ -1,11 +1,15 @@
 package io.raftctl.raft.members;
 
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.TermOpenings.Opening;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -15,29 +19,37 @@ import java.util.TreeSet;
 /// The data of a configuration entry. A snapshot holds the members in the same form.
 ///
 /// ```
-/// configuration  byte version; then voters, outgoing, learners, removed, joining, a list each;
-///                addresses; from version 3 on incarnations; from version 4 on int formats;
-///                in version 5 also identity and rejoins
+/// configuration  byte version; in version 6 byte isNoOp; then voters, outgoing, learners,
+///                removed, joining, a list each; addresses; from version 3 on incarnations;
+///                from version 4 on int formats; from version 5 on identity and rejoins;
+///                in version 6 openings
 /// list           int count, then ids
 /// addresses      int count, then for each member: id, short length, address in UTF-8
 /// incarnations   int count, then for each member: id, long incarnation
 /// identity       byte kind, long origin, founders in the form of incarnations
 /// rejoins        int count, then for each node: id, long number
+/// openings       int count, then for each: long term, long index, long run
 /// id             byte length, ASCII
 /// ```
 ///
 /// Each configuration is written in the oldest version that has a place for its content. Versions 4
-/// and 5 are written only if all members understand them ([FormatVersion]).
+/// to 6 are written only if all members understand them ([FormatVersion]).
 public final class ConfigurationFormat {
 
   private static final byte WITHOUT_INCARNATIONS = 2;
   private static final byte WITHOUT_FORMATS = 3;
   private static final byte WITHOUT_IDENTITY = 4;
-  private static final byte VERSION = 5;
+  private static final byte WITHOUT_OPENINGS = 5;
+  private static final byte VERSION = 6;
 
   /// The version, the sizes of the five lists and four maps, the version of the formats, and the
   /// kind and origin of the identity.
   private static final int FIXED_BYTES = 1 + 9 * 4 + 4 + 1 + 8;
+
+  /// The bytes of an opening, and those that a configuration with openings needs besides.
+  private static final int OPENING_BYTES = 3 * 8;
+
+  private static final int OPENINGS_FIXED_BYTES = 1 + 4;
 
   /// The most bytes that a `char` takes in UTF-8.
   private static final int UTF_8_BYTES_MAX = 3;
@@ -45,8 +57,16 @@ public final class ConfigurationFormat {
   private ConfigurationFormat() {}
 
   public static byte[] encode(Configuration configuration) {
+    return encode(configuration, false);
+  }
+
+  /// @param isNoOp whether it only opens a term, and has the members of the configuration before
+  public static byte[] encode(Configuration configuration, boolean isNoOp) {
     byte version = version(configuration);
     ByteBuffer buffer = ByteBuffer.allocate(nextBytesMax(configuration)).put(version);
+    if (version == VERSION) {
+      buffer.put((byte) (isNoOp ? 1 : 0));
+    }
     put(configuration.voters(), buffer);
     put(configuration.outgoing(), buffer);
     put(configuration.learners(), buffer);
@@ -63,11 +83,14 @@ public final class ConfigurationFormat {
     if (version >= WITHOUT_IDENTITY) {
       buffer.putInt(configuration.formats());
     }
-    if (version == VERSION) {
+    if (version >= WITHOUT_OPENINGS) {
       ClusterIdentity identity = configuration.identity();
       buffer.put((byte) identity.kind().code()).putLong(identity.origin());
       putNumbers(identity.founders(), buffer);
       putNumbers(configuration.rejoins(), buffer);
+    }
+    if (version == VERSION) {
+      putOpenings(configuration.openings(), buffer);
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
   }
@@ -79,7 +102,9 @@ public final class ConfigurationFormat {
         + bytesMax(now.outgoing())
         + bytesMax(now.learners())
         + bytesMax(now.removed())
-        + bytesMax(now.addresses());
+        + bytesMax(now.addresses())
+        + OPENINGS_FIXED_BYTES
+        + OPENING_BYTES * (now.openings().all().size() + 1);
   }
 
   /// An upper limit for the bytes that a change can add to [#nextBytesMax(Configuration)].
@@ -107,8 +132,11 @@ public final class ConfigurationFormat {
 
   /// The oldest version that has a place for everything in the configuration.
   private static byte version(Configuration configuration) {
-    if (configuration.identity().isFounded()) {
+    if (!configuration.openings().all().isEmpty()) {
       return VERSION;
+    }
+    if (configuration.identity().isFounded()) {
+      return WITHOUT_OPENINGS;
     }
     if (configuration.formats() > FormatVersion.FIRST) {
       return WITHOUT_IDENTITY;
@@ -125,6 +153,13 @@ public final class ConfigurationFormat {
     numbers.forEach((node, number) -> put(node, buffer).putLong(number));
   }
 
+  private static void putOpenings(TermOpenings openings, ByteBuffer buffer) {
+    buffer.putInt(openings.all().size());
+    for (Opening opening : openings.all()) {
+      buffer.putLong(opening.id().term()).putLong(opening.id().index()).putLong(opening.run());
+    }
+  }
+
   private static void put(Collection<NodeId> nodes, ByteBuffer buffer) {
     buffer.putInt(nodes.size());
     nodes.forEach(node -> put(node, buffer));
@@ -138,12 +173,12 @@ public final class ConfigurationFormat {
   /// @throws IllegalArgumentException if the bytes are no configuration of a known version, or if
   ///   the cluster writes formats that this release does not know
   public static Configuration decode(byte[] data) {
-    ByteBuffer buffer = ByteBuffer.wrap(data);
-    byte version = data.length == 0 ? 0 : buffer.get();
+    byte version = data.length == 0 ? 0 : data[0];
     if (version < WITHOUT_INCARNATIONS || version > VERSION) {
       throw newer();
     }
     try {
+      ByteBuffer buffer = afterHeader(data);
       SortedSet<NodeId> voters = nodes(buffer);
       SortedSet<NodeId> outgoing = nodes(buffer);
       SortedSet<NodeId> learners = nodes(buffer);
@@ -158,8 +193,9 @@ public final class ConfigurationFormat {
               addresses(buffer),
               version == WITHOUT_INCARNATIONS ? new TreeMap<>() : numbers(buffer),
               version >= WITHOUT_IDENTITY ? buffer.getInt() : FormatVersion.FIRST,
-              version == VERSION ? identity(buffer) : ClusterIdentity.NONE,
-              version == VERSION ? numbers(buffer) : new TreeMap<>());
+              version >= WITHOUT_OPENINGS ? identity(buffer) : ClusterIdentity.NONE,
+              version >= WITHOUT_OPENINGS ? numbers(buffer) : new TreeMap<>(),
+              version == VERSION ? openings(buffer) : TermOpenings.NONE);
       if (configuration.formats() > FormatVersion.NEWEST) {
         throw newer();
       }
@@ -172,11 +208,23 @@ public final class ConfigurationFormat {
     }
   }
 
+  private static ByteBuffer afterHeader(byte[] data) {
+    ByteBuffer buffer = ByteBuffer.wrap(data);
+    if (buffer.get() == VERSION) {
+      buffer.get();
+    }
+    return buffer;
+  }
+
+  /// Whether a configuration only opens a term.
+  public static boolean isNoOp(byte[] data) {
+    return data.length > 1 && data[0] == VERSION && data[1] != 0;
+  }
+
   /// Whether the first bytes of a configuration show that it is joint.
   public static boolean isJoint(byte[] start) {
-    ByteBuffer buffer = ByteBuffer.wrap(start);
     try {
-      buffer.get();
+      ByteBuffer buffer = afterHeader(start);
       nodes(buffer);
       return buffer.getInt() > 0;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
@@ -225,6 +273,14 @@ public final class ConfigurationFormat {
   private static ClusterIdentity identity(ByteBuffer buffer) {
     return new ClusterIdentity(
         ClusterIdentity.Kind.of(buffer.get()), buffer.getLong(), numbers(buffer));
+  }
+
+  private static TermOpenings openings(ByteBuffer buffer) {
+    List<Opening> all = new ArrayList<>();
+    for (int left = count(buffer); left > 0; left--) {
+      all.add(new Opening(new EntryId(buffer.getLong(), buffer.getLong()), buffer.getLong()));
+    }
+    return new TermOpenings(all);
   }
 
   private static SortedMap<NodeId, Long> numbers(ByteBuffer buffer) {

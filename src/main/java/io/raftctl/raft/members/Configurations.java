@@ -1,8 +1,11 @@
 package io.raftctl.raft.members;
 
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.TermOpenings.Opening;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// The configuration that applies at each index of the log. It comes from the last configuration
 /// entry at or before this index.
@@ -54,6 +57,15 @@ public final class Configurations {
       throw new IllegalArgumentException("no configuration is known at " + index);
     }
     return all.get(place - 1).configuration;
+  }
+
+  /// The openings that any of the configurations names, by their terms.
+  public SortedMap<Long, Opening> openings() {
+    SortedMap<Long, Opening> byTerm = new TreeMap<>();
+    for (From from : all) {
+      from.configuration.openings().all().forEach(it -> byTerm.put(it.id().term(), it));
+    }
+    return byTerm;
   }
 
   /// Adds the configuration of an entry that was appended to the log.

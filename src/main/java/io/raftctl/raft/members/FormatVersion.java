@@ -42,7 +42,8 @@ public final class FormatVersion {
   /// The formats that release 0.7.0 adds: configurations in which a removed node is a member again.
   public static final int RELEASE_0_7 = 8;
 
-  /// The formats that release 0.8.0 adds: greetings with which nodes prove that they are members.
+  /// The formats that release 0.8.0 adds: greetings with which nodes prove that they are members,
+  /// and configurations with [TermOpenings].
   public static final int RELEASE_0_8 = 9;
 
   /// The version that every peer must understand: that of the last release.

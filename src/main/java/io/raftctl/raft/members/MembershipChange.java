@@ -124,7 +124,8 @@ public record MembershipChange(
             Configuration.without(before.incarnations(), removed),
             before.formats(),
             before.identity(),
-            rejoins);
+            rejoins,
+            before.openings());
     return single(before, voters) ? joint.afterJoint() : joint;
   }
 }

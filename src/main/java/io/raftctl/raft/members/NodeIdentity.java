@@ -10,6 +10,7 @@ import java.util.SortedMap;
 /// @param rejoins how often this node has rejoined or was added again, by that configuration
 /// @param mayRejoin whether its operator lets this directory replace a lost one
 /// @param isRolledBack whether the directory has turned out to be an old copy
+/// @param openings the last ones of its log
 public record NodeIdentity(
     NodeId id,
     long incarnation,
@@ -17,7 +18,8 @@ public record NodeIdentity(
     SortedMap<NodeId, Long> records,
     long rejoins,
     boolean mayRejoin,
-    boolean isRolledBack) {
+    boolean isRolledBack,
+    TermOpenings openings) {
 
   /// Whether the node's own log records this directory.
   public boolean isRecorded() {

@@ -11,7 +11,7 @@
 /// from the log, the one before it applies again. So a node can ask for votes without knowing which
 /// configuration is committed.
 ///
-/// The package imports only the ids of nodes.
+/// The package imports only the ids of nodes and entries.
 ///
 /// ## Decisions
 ///

@@ -27,7 +27,6 @@ import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.storage.StorageException;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.Expulsion;
-import io.raftctl.transport.RefusalKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -153,8 +152,8 @@ public final class AssembledServices {
     Node node = served.node();
     node.beginStop();
     try {
-      if (reason.kind() == RefusalKind.OUTDATED) {
-        new OutdatedDirectory(Objects.requireNonNull(node.disk())).mark(reason.former() != null);
+      if (reason.outdatesDirectory()) {
+        new OutdatedDirectory(Objects.requireNonNull(node.disk())).mark(reason);
       }
       expulsion.complete(reason);
     } catch (IOException e) {

@@ -33,7 +33,7 @@ final class Conflicts {
 
     static Shown of(RefusalKind kind) {
       return switch (kind) {
-        case LOST_DISK, OUTDATED, WRONG_RECEIVER -> UNTIL_RESOLVED;
+        case LOST_DISK, OUTDATED, DIVERGED, WRONG_RECEIVER -> UNTIL_RESOLVED;
         case OTHER_CLUSTER, OTHER_HISTORY, DUPLICATE, OLD_RELEASE -> WHILE_IT_RECURS;
         case UNKNOWN_NODE, EXCLUDED, UNDECIDED, OTHER -> NEVER;
       };

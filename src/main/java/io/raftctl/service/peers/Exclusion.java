@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param responses the latest answers of the peers
 record Exclusion(
     NodeStatus status, @Nullable NodeIdentity self, SortedMap<NodeId, Response> responses) {
+  private static final String DIVERGED =
+      "its log has diverged from that of the majority, which was probably rolled back";
 
   /// The reason to end; null if the node runs on.
   ///
@@ -38,6 +40,9 @@ record Exclusion(
       return Expulsion.of(
           new PeerRefusal(RefusalKind.OUTDATED, PeerAdmission.rolledBack(status.id())));
     }
+    if (status.members().hasQuorum(this::hasDiverged)) {
+      return Expulsion.of(new PeerRefusal(RefusalKind.DIVERGED, DIVERGED));
+    }
     SortedMap<NodeId, PeerRefusal> refusals = refusals(this::isFinal);
     boolean lacksQuorum =
         !refusals.isEmpty() && !status.members().hasQuorum(node -> !refusals.containsKey(node));
@@ -51,6 +56,20 @@ record Exclusion(
     return null;
   }
 
+  /// Whether the logs of the peer and this node have diverged. Often only one of the two can tell.
+  private boolean hasDiverged(NodeId peer) {
+    Response response = responses.get(peer);
+    if (response == null || self == null) {
+      return false;
+    }
+    NodeIdentity theirs = response.greeting() == null ? null : response.greeting().identity();
+    return (response.refusal() != null && response.refusal().kind() == RefusalKind.DIVERGED)
+        || (theirs != null
+            && theirs.id().equals(peer)
+            && !theirs.cluster().conflictsWith(self.cluster())
+            && status.divergence().hasDiverged(theirs.openings()));
+  }
+
   private boolean isFinal(RefusalKind kind) {
     return switch (kind) {
       case EXCLUDED, OUTDATED, DUPLICATE -> true;
@@ -61,6 +80,7 @@ record Exclusion(
               && !status.obstacles().damage().any();
       case OTHER_CLUSTER,
           OTHER_HISTORY,
+          DIVERGED,
           UNKNOWN_NODE,
           WRONG_RECEIVER,
           OLD_RELEASE,

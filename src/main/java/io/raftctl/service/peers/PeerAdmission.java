@@ -46,6 +46,12 @@ public final class PeerAdmission implements PeerCheck {
               + " right one, so keep both directories, and compare 'raftctl status' at each"
               + " address");
 
+  private static final PeerRefusal DIVERGED =
+      new PeerRefusal(
+          RefusalKind.DIVERGED,
+          "the logs of the two nodes have diverged, as after a rollback of a majority; each may"
+              + " have writes that the other lacks, so keep both directories");
+
   private final PeerSettings settings;
   private final Node local;
   private final Supplier<Greeting> own;
@@ -167,6 +173,11 @@ public final class PeerAdmission implements PeerCheck {
     PeerRefusal refusal = isProven ? duplicate(sender) : unproven(sender);
     if (refusal == null) {
       refusal = wrongDirectory(sender, status);
+    }
+    if (refusal == null
+        && sender.identity() != null
+        && status.divergence().hasDiverged(sender.identity().openings())) {
+      refusal = DIVERGED;
     }
     if (refusal == null && self.identity() != null) {
       refusal = wrongOwnDirectory(sender, self.identity(), status);

@@ -5,11 +5,15 @@ import io.raftctl.proto.v1.DirectoryIdentity;
 import io.raftctl.proto.v1.HistoryIdentity;
 import io.raftctl.proto.v1.MemberProof;
 import io.raftctl.proto.v1.PeerBatch;
+import io.raftctl.proto.v1.TermOpening;
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerProof;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -40,7 +44,8 @@ public final class GreetingCodec {
               .putAllRecords(encode(identity.records()))
               .setRejoins(identity.rejoins())
               .setMayRejoin(identity.mayRejoin())
-              .setRolledBack(identity.isRolledBack()));
+              .setRolledBack(identity.isRolledBack())
+              .addAllOpenings(encode(identity.openings())));
     }
     return batch;
   }
@@ -51,6 +56,17 @@ public final class GreetingCodec {
         .setOrigin(cluster.origin())
         .putAllFounders(encode(cluster.founders()))
         .build();
+  }
+
+  private static List<TermOpening> encode(TermOpenings openings) {
+    return openings.all().stream()
+        .map(it ->
+            TermOpening.newBuilder()
+                .setTerm(it.id().term())
+                .setIndex(it.id().index())
+                .setRun(it.run())
+                .build())
+        .toList();
   }
 
   private static Map<String, Long> encode(Map<NodeId, Long> incarnations) {
@@ -72,7 +88,8 @@ public final class GreetingCodec {
                 decode(wire.getRecordsMap()),
                 wire.getRejoins(),
                 wire.getMayRejoin(),
-                wire.getRolledBack())
+                wire.getRolledBack(),
+                decode(wire.getOpeningsList()))
             : null;
     Address address = batch.getAddress().isEmpty() ? null : Address.parse(batch.getAddress());
     MemberProof proof = batch.getProof();
@@ -91,6 +108,17 @@ public final class GreetingCodec {
   public static ClusterIdentity decode(HistoryIdentity wire) {
     return new ClusterIdentity(
         ClusterIdentity.Kind.of(wire.getKind()), wire.getOrigin(), decode(wire.getFoundersMap()));
+  }
+
+  private static TermOpenings decode(List<TermOpening> wire) {
+    if (wire.size() > TermOpenings.KEPT_MAX) {
+      throw new IllegalArgumentException("a greeting with " + wire.size() + " openings");
+    }
+    return new TermOpenings(
+        wire.stream()
+            .map(it ->
+                new TermOpenings.Opening(new EntryId(it.getTerm(), it.getIndex()), it.getRun()))
+            .toList());
   }
 
   private static SortedMap<NodeId, Long> decode(Map<String, Long> wire) {

@@ -228,6 +228,38 @@ class IdentityEndToEndTest {
   }
 
   @Test
+  void nodeBesideARolledBackMajorityEndsAndKeepsItsWrites() throws Exception {
+    found();
+    shell.killAll();
+    shell.script("cp -R d1 old1 && cp -R d2 old2").run().assertExit(0);
+    found();
+    put("kept");
+    shell.run("snapshot", "take", "-e", addresses.get(2)).assertExit(0);
+    shell.killAll();
+    start(1, "old1");
+    start(2, "old2");
+    shell.assertOk("OK\n", "put", "who", "other", "--timeout=1m");
+
+    start(3, "d3");
+    awaitRefusal(3, "has diverged from that of the majority");
+    awaitStatus(1, "have diverged");
+    ProcessRun again =
+        shell.run(
+            "node",
+            "--id=3",
+            "--http=127.0.0.1:0",
+            "--data-dir=d3",
+            "--peers=" + NodeProcesses.peers(addresses));
+    again.assertExit(5);
+    assertThat(again.err()).hasLineCount(1).contains("has diverged", "only copy");
+
+    start(3, "d3", "--rejoin");
+    awaitRejoin(3);
+    shell.assertOk("other\n", "get", "who", "-e", addresses.get(2), "--timeout=1m");
+    assertThat(shell.run("log", "dump", "d3/rolled-back-1").out()).contains("kept");
+  }
+
+  @Test
   void nodesOfDifferentBackupsRefuseEachOther() throws Exception {
     for (int id = 1; id <= 2; id++) {
       shell.startMember(1, addresses.subList(0, 1), "source" + id);

@@ -39,6 +39,7 @@ public final class CoreCluster {
   private Consumer<Message> arrivals = _ -> {};
   private Consumer<CoreNode> steps = _ -> {};
   private long lastTicket;
+  private boolean isChecked = true;
 
   /// A cluster of nodes 1 to `nodes`, which have never run.
   public CoreCluster(int nodes) {
@@ -319,6 +320,25 @@ public final class CoreCluster {
     restart(node);
   }
 
+  /// Crashes a node, and starts it again without its term and vote.
+  public void restartWithoutHardState(int node) {
+    crash(node);
+    node(node).disk.loseHardState();
+    restart(node);
+  }
+
+  /// Crashes a node, and starts it again on an earlier [MemoryDisk#copy] of its disk.
+  public void rollBack(int node, MemoryDisk copy) {
+    crash(node);
+    node(node).disk.replaceWith(copy);
+    restart(node);
+  }
+
+  /// Ends the checks of Figure 3, before a fault that Raft cannot survive.
+  public void endChecks() {
+    isChecked = false;
+  }
+
   public void restart(int node) {
     at(node, CoreNode::restart);
   }
@@ -465,7 +485,9 @@ public final class CoreCluster {
   private void stepped(CoreNode node) {
     node.takeSent().stream().filter(message -> !isCut(message)).forEach(wire::add);
     steps.accept(node);
-    invariants.check(nodes.values());
+    if (isChecked) {
+      invariants.check(nodes.values());
+    }
   }
 
   private boolean isCut(Message message) {

@@ -37,6 +37,29 @@ public final class MemoryDisk implements EntrySource {
     synced = written;
   }
 
+  /// A disk with the synced content of this one.
+  public MemoryDisk copy() {
+    MemoryDisk copy = new MemoryDisk(HardState.INITIAL, List.of());
+    copy.replaceWith(this);
+    return copy;
+  }
+
+  /// Takes the synced content of another disk.
+  void replaceWith(MemoryDisk other) {
+    synced = other.synced;
+    snapshots.clear();
+    snapshots.addAll(other.snapshots);
+    snapshotBytes.clear();
+    snapshotBytes.addAll(other.snapshotBytes);
+    crash();
+  }
+
+  /// Loses the term and the vote. The node must be down.
+  void loseHardState() {
+    synced = new Image(0, HardState.LOST, synced.base, synced.entries, synced.rotten);
+    written = synced;
+  }
+
   public HardState hardState() {
     return written.hardState;
   }

@@ -12,7 +12,9 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.TermOpenings;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -127,7 +129,8 @@ public final class Shorthand {
             new TreeMap<>(),
             FormatVersion.FIRST,
             ClusterIdentity.NONE,
-            new TreeMap<>());
+            new TreeMap<>(),
+            TermOpenings.NONE);
     return new Entry(id, Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(members));
   }
 
@@ -145,13 +148,29 @@ public final class Shorthand {
     return String.join(" ", entries.stream().map(Shorthand::box).toList());
   }
 
-  /// The content of a snapshot in these tests: all its entries in the notation of [#log].
+  /// The content of a snapshot in these tests: all its entries in the notation of [#log]. Each
+  /// configuration that has more than this notation shows follows in a line of Base64.
   public static byte[] encode(List<Entry> applied) {
-    return boxes(applied).getBytes(UTF_8);
+    StringBuilder text = new StringBuilder(boxes(applied));
+    for (Entry entry : applied) {
+      if (entry.kind() == Entry.Kind.CONFIGURATION
+          && !entriesFrom(entry.index(), box(entry)).contains(entry)) {
+        text.append("\n" + entry.index() + " " + Base64.getEncoder().encodeToString(entry.data()));
+      }
+    }
+    return text.toString().getBytes(UTF_8);
   }
 
   public static List<Entry> decode(byte[] snapshot) {
-    return log(new String(snapshot, UTF_8));
+    List<String> lines = List.of(new String(snapshot, UTF_8).split("\n", -1));
+    List<Entry> entries = log(lines.getFirst());
+    for (String line : lines.subList(1, lines.size())) {
+      String[] fields = line.split(" ", -1);
+      int place = Integer.parseInt(fields[0]) - 1;
+      byte[] data = Base64.getDecoder().decode(fields[1]);
+      entries.set(place, new Entry(entries.get(place).id(), Entry.Kind.CONFIGURATION, data));
+    }
+    return entries;
   }
 
   public static int crc(byte[] bytes) {

@@ -74,7 +74,8 @@ class ConfigurationTest {
                 new TreeMap<>(),
                 FormatVersion.FIRST,
                 ClusterIdentity.NONE,
-                new TreeMap<>());
+                new TreeMap<>(),
+                TermOpenings.NONE);
         TreeMap<NodeId, Long> numbers = new TreeMap<>();
         configuration.members().forEach(node -> numbers.put(node, (long) random.nextInt(5)));
         long expected = 0;
@@ -351,7 +352,7 @@ class ConfigurationTest {
       byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
       assertThatThrownBy(() -> ConfigurationFormat.decode(longer))
           .hasMessageContaining("after its end");
-      for (byte version : new byte[] {1, 6}) {
+      for (byte version : new byte[] {1, 7}) {
         bytes[0] = version;
         assertThatThrownBy(() -> ConfigurationFormat.decode(bytes))
             .hasMessageContaining("upgrade this node");

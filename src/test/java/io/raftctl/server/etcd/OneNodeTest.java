@@ -32,6 +32,7 @@ import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.http.RequestOrigin;
 import io.raftctl.server.http.RouteRequest;
@@ -107,7 +108,8 @@ class OneNodeTest {
             new TreeMap<>(),
             FormatVersion.FIRST,
             ClusterIdentity.NONE,
-            new TreeMap<>());
+            new TreeMap<>(),
+            TermOpenings.NONE);
     RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     KVGrpc.KVBlockingStub node = KVGrpc.newBlockingStub(one.channel);
     assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isOne();

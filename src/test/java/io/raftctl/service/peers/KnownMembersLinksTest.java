@@ -7,6 +7,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.TestServer;
@@ -92,7 +93,8 @@ class KnownMembersLinksTest {
             new TreeMap<>(),
             FormatVersion.FIRST,
             ClusterIdentity.NONE,
-            new TreeMap<>()));
+            new TreeMap<>(),
+            TermOpenings.NONE));
     assertThat(knownMembers.links())
         .containsExactly(
             new Peer(TWO, at("moved", 2), true), new Peer(THREE, at("three", 3), true));

@@ -13,6 +13,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.server.TestServer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -72,7 +73,8 @@ class KnownMembersTest {
         new TreeMap<>(),
         FormatVersion.FIRST,
         ClusterIdentity.NONE,
-        new TreeMap<>());
+        new TreeMap<>(),
+        TermOpenings.NONE);
   }
 
   /// In a cluster of two, the new address is committed only after node 4 has answered.

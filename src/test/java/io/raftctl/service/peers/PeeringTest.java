@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.Build;
+import io.raftctl.raft.DivergenceCheck;
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.TermOpenings;
+import io.raftctl.raft.members.TermOpenings.Opening;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.UserTable;
+import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerRefusal;
@@ -71,7 +76,8 @@ class PeeringTest {
             log.incarnations(),
             log.rejoinsOf(id(node)),
             mayRejoin,
-            false);
+            false,
+            log.openings());
     return new Greeting(
         "test",
         id(node),
@@ -448,6 +454,46 @@ class PeeringTest {
     void interruptedFoundingIsNoObstacle() {
       answers(greeting(2, 32, founded(31, 32), false));
       assertThat(one.node.isFoundingBlocked).isFalse();
+    }
+  }
+
+  /// Another process has led term 1 in the peers' logs.
+  @Nested
+  class DivergedLogs {
+    private final Opening theirs = new Opening(new EntryId(1, 1), 7);
+    private final Configuration otherLog = OURS.withOpenings(new TermOpenings(List.of(theirs)));
+
+    private void openOwnTerm() {
+      var own = new TreeMap<>(Map.of(1L, new Opening(theirs.id(), 8)));
+      one.node.divergence = new DivergenceCheck(own, EntryId.NONE, 1);
+    }
+
+    @Test
+    void areRefused() {
+      assertThat(refusal(greeting(2, 12, otherLog, false))).isNull();
+      openOwnTerm();
+      assertThat(refusal(greeting(2, 12, otherLog, false))).isEqualTo(RefusalKind.DIVERGED);
+    }
+
+    @Test
+    void endANodeOnlyIfTheyAreAMajority() {
+      refuses(2, member(2), RefusalKind.DIVERGED);
+      one.passSeconds(60);
+      assertThat(peering.expulsion()).isNotDone();
+
+      openOwnTerm();
+      answers(greeting(3, 13, otherLog, false));
+      one.passSeconds(1);
+      assertThat(peering.expulsion()).isCompletedWithValueMatching(Expulsion::outdatesDirectory);
+    }
+
+    @Test
+    void ofAnotherClusterEndNoNode() {
+      openOwnTerm();
+      answers(greeting(2, 22, FOREIGN.withOpenings(otherLog.openings()), false));
+      answers(greeting(3, 23, FOREIGN.withOpenings(otherLog.openings()), false));
+      one.passSeconds(60);
+      assertThat(peering.expulsion()).isNotDone();
     }
   }
 

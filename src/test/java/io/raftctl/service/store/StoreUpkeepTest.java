@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.DivergenceCheck;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
@@ -141,7 +142,8 @@ class StoreUpkeepTest implements NodeStore {
         new NodeStatus.Obstacles(none.obstacles().damage(), false, false, null),
         members,
         members,
-        none.membersWithOldFormats());
+        none.membersWithOldFormats(),
+        DivergenceCheck.NONE);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIdentity;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ClientApi;
@@ -117,7 +118,14 @@ public final class SimulatedStranger {
           original != null
               ? seen.identity()
               : new NodeIdentity(
-                  other.id(), 1, ClusterIdentity.NONE, new TreeMap<>(), 0, true, false);
+                  other.id(),
+                  1,
+                  ClusterIdentity.NONE,
+                  new TreeMap<>(),
+                  0,
+                  true,
+                  false,
+                  TermOpenings.NONE);
       String hash = seen.proof().secretHash();
       Greeting forged =
           new Greeting(

@@ -90,7 +90,7 @@ public final class TurnCoverage {
       consequences.add(StepResult.COMMITTED);
       compareCommit(raft);
     }
-    if (!raft.members().equals(members)) {
+    if (!raft.members().hasSameMembers(members)) {
       consequences.add(StepResult.MEMBERS_CHANGED);
       if (raft.members().joint()) {
         coverage.reach(Mark.JOINT_CONFIGURATION);

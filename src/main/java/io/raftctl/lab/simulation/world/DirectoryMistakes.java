@@ -177,7 +177,7 @@ public final class DirectoryMistakes {
       if (mayRejoin && node.options().returnTo(reason.former())) {
         node.start();
       }
-    } else if (reason.kind() == RefusalKind.OUTDATED && !isClone) {
+    } else if (reason.outdatesDirectory() && !isClone) {
       world.coverage().reach(Mark.ROLLBACK_DETECTED);
       restart();
     }

@@ -23,7 +23,7 @@ public final class EntryLabel {
     if (entry == null) {
       return "?";
     }
-    return switch (entry.kind()) {
+    return switch (entry.shownKind()) {
       case NO_OP -> "no-op";
       case CONFIGURATION -> voters(ConfigurationFormat.decode(entry.data()));
       case COMMAND -> command(CommandEnvelope.decode(entry.data()).machineCommand());

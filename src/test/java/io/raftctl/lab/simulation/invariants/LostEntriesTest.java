@@ -12,6 +12,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.TermOpenings;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.log.SegmentedLog;
@@ -179,7 +180,8 @@ class LostEntriesTest {
                 new TreeMap<>(),
                 FormatVersion.FIRST,
                 ClusterIdentity.NONE,
-                new TreeMap<>()));
+                new TreeMap<>(),
+                TermOpenings.NONE));
     assertThat(isBlockedByLoss(safety.members())).isTrue();
   }
 

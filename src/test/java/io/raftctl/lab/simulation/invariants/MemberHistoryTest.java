@@ -9,6 +9,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.TermOpenings;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -37,7 +38,8 @@ class MemberHistoryTest {
         new TreeMap<>(),
         FormatVersion.FIRST,
         ClusterIdentity.NONE,
-        new TreeMap<>());
+        new TreeMap<>(),
+        TermOpenings.NONE);
   }
 
   /// Voters 1 to 3; node 4 joins, at an address.
@@ -54,7 +56,8 @@ class MemberHistoryTest {
         new TreeMap<>(),
         FormatVersion.FIRST,
         ClusterIdentity.NONE,
-        new TreeMap<>());
+        new TreeMap<>(),
+        TermOpenings.NONE);
   }
 
   @ParameterizedTest(name = "{0}+{1} to {2}+{3}")
@@ -108,7 +111,8 @@ class MemberHistoryTest {
             new TreeMap<>(),
             FormatVersion.FIRST,
             ClusterIdentity.NONE,
-            new TreeMap<>()));
+            new TreeMap<>(),
+            TermOpenings.NONE));
     assertThat(other.marks())
         .containsExactly(Mark.MEMBERS_CHANGED, Mark.MEMBERS_CHANGED, Mark.JOINER_DISMISSED);
   }
