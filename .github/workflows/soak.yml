@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [mutants, new-seeds, simulation, in-process, end-to-end]
+        part: [mutants, models, new-seeds, simulation, in-process, end-to-end]
     runs-on: ubuntu-latest
     timeout-minutes: 360
     # .ci/install-programs needs Debian's packages. Some tests need network namespaces and loop devices.

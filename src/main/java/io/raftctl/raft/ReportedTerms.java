@@ -18,36 +18,17 @@ import java.util.TreeSet;
 /// them. It answers no heartbeat, so that no read, lease or leadership relies on it.
 ///
 /// **It is safe again once every other member has reported its term**, after this node's start. Any
-/// node that asks for a vote or sends entries has synced its term before. So each forgotten vote
-/// and promise is of a term not above the highest reported one. In that term the node votes for no
-/// other node. **A majority is not enough**: the one candidate that got the forgotten vote may be
-/// the one member that was not asked. It would count that vote, and a rival in the same term would
-/// get a second one.
+/// node that asks for a vote or sends entries has synced its term before, so no forgotten vote or
+/// promise is of a later term. `models/lost-terms.pml` has the rules for changing members, and
+/// `.ci/models RULE` shows what goes wrong without one.
 ///
-/// That candidate may have lost its term too, and then reports an earlier one. So a vote counts
-/// only for the process that has asked for it ([Message.VoteReply#run]).
-///
-/// The members are those of this node's own log, learners included, and those that the other
-/// members report: a majority of the earlier members knows a configuration that this log lacks. The
-/// reports also contain addresses, because a learner that has a leader contacts no other node, and
-/// would not be found otherwise. A second node that has lost its term cannot report it, so two such
-/// nodes wait until a change of the members removes one of them.
-///
-/// **Until then, only committed entries change the members in this node's log** ([Replication]). A
-/// member whose removal is not committed may have the forgotten vote. It could win with that vote,
-/// and replace the removal and all later entries. Once the removal is committed, it cannot win. The
-/// removal may also have been in the log before the loss, so the other members report such a member
-/// too. They do not if the removal leaves two voters: these can commit nothing without each other,
-/// so this node would wait forever for a removed node that has stopped.
-///
-/// The only member of a cluster has nobody to ask. It needs no report: its vote can only have been
-/// for itself. The only voter among learners can also have voted only for itself, but it waits for
-/// the learners' reports. No other node needs to sync the term before this voter leads, so it could
-/// lead again in a forgotten term and send other entries under the same ids. Therefore such a
-/// leader sends only entries that it has synced itself: then its log proves the term.
-///
-/// Entries that were committed before the loss stay committed. They are in the log, and their terms
-/// keep out every earlier leader.
+/// The model leaves out these cases:
+/// - The reports contain addresses, because a learner that has a leader contacts no other node.
+/// - A second node that has lost its term cannot report it, so two such nodes wait until a change
+///   of the members removes one of them.
+/// - No other node needs to sync the term before the only voter leads, so that voter could lead
+///   again in a forgotten term. Therefore it waits for the reports of its learners, and sends only
+///   entries that it has synced itself: then its log proves the term.
 final class ReportedTerms {
   private record TermReport(long term, List<NodeId> members, Collection<NodeId> recorded) {}
 

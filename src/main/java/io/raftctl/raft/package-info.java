@@ -25,7 +25,8 @@
 ///    `LeadershipTransfer` (thesis §3.10).
 /// 5. Failures of disks: `Repair` with the package `repair` (FAST'18) for lost entries,
 ///    `ReportedTerms` for a lost term and vote, [io.raftctl.raft.DiskSpace] for a full disk,
-///    `IdentityCheck` for a lost, old or foreign data directory.
+///    `IdentityCheck` for a lost, old or foreign data directory, and `DivergenceCheck` for a
+///    majority of old ones.
 /// 6. `Role` and the packages `log` and `progress`: the state behind all of these.
 ///
 /// The test `RaftPaperTest` states the rules of the paper as examples.

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.members.ClusterIdentity;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -46,10 +47,12 @@ class RaftIdentityTest {
 
   @Nested
   class Histories {
-    /// Its leader is unknown here, and has no record of node 3.
+    /// Its leader is unknown here, and has no record of node 3. Its log has no openings that could
+    /// give it away.
     @Test
     void leaderOfAnotherHistoryIsIgnored() {
-      CoreCluster other = upgraded(5);
+      CoreCluster other = CoreCluster.withIncarnations(5, 5);
+      IntStream.rangeClosed(1, 5).forEach(node -> other.upgrade(node, FormatVersion.RELEASE_0_7));
       other.cut("2 4 5 | 1 3");
       other.campaign(5);
       cluster.node(3).receive(new Message.Heartbeat(id(5), id(3), 9, 1, 0), other.node(5));

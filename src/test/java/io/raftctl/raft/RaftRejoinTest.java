@@ -1,7 +1,6 @@
 package io.raftctl.raft;
 
 import static io.raftctl.raft.RaftRepairTest.letTimePass;
-import static io.raftctl.raft.RaftRepairTest.recovers;
 import static io.raftctl.raft.kit.Shorthand.ELECTION_TICKS;
 import static io.raftctl.raft.kit.Shorthand.append;
 import static io.raftctl.raft.kit.Shorthand.at;
@@ -298,69 +297,6 @@ class RaftRejoinTest {
     assertThat(other.raft().awaitedTerms()).isEqualTo(nodes("2,3"));
   }
 
-  /// Node 2 votes for node 3 in term 2, and then loses its vote. Node 1 still leads term 1, and
-  /// removes node 3 without committing it. Without the answer of node 3, the removal and later
-  /// commands would be committed, and node 3 would win its term without them.
-  @Test
-  void forgottenVoteOfAnUncommittedRemovalOverwritesNothing() {
-    CoreCluster cluster = new CoreCluster(ALL, 3);
-    cluster.campaign(1);
-    cluster.transfer(1, 3);
-    List<Message> late = cluster.take(Message.TimeoutNow.class::isInstance);
-    cluster.tickWithHeartbeats(1, 2 * ELECTION_TICKS);
-    cluster.change(1, "1,2", "");
-    List<Message> removal = cluster.take(AppendEntries.class::isInstance);
-    assertThat(removal).extracting(Message::to).containsExactly(id(2));
-    cluster.drop(_ -> true);
-
-    late.forEach(cluster::deliver);
-    cluster.deliver(CoreCluster.to(2));
-    List<Message> votes = cluster.take(CoreCluster.to(3));
-    assertThat(votes).map(Shorthand::withoutRun).containsExactly(vote(2, 3, 2, true));
-    cluster.cut("1 2");
-    cluster.restartWithoutHardState(2);
-    removal.forEach(cluster::deliver);
-    for (int tick = 0; tick < 2 * ELECTION_TICKS; tick++) {
-      cluster.tick(1, 1);
-      cluster.tick(2, 1);
-      cluster.deliverAll();
-    }
-    cluster.heal();
-    votes.forEach(cluster::deliver);
-    assertThat(cluster.raft(3).leads()).isTrue();
-    recovers(cluster);
-  }
-
-  /// Only node 2 lacks its own removal, and it has an entry of a later term. Node 3 votes for it in
-  /// term 4, and then loses this vote. If node 3 did not ask node 2, it would vote for node 1 too.
-  @Test
-  void forgottenVoteForAMemberWithALaterEntryIsNotRepeated() {
-    String removal = "1 1:{1,3,4,5+~-2}";
-    CoreCluster cluster = CoreCluster.ofLogs(removal + " 3", "1 2", removal, removal, removal);
-    cluster.timeout(2);
-    List<Message> late = cluster.take(CoreCluster.to(4));
-    cluster.deliver(CoreCluster.to(3));
-    List<Message> votes = cluster.take(CoreCluster.to(2));
-    assertThat(votes).map(Shorthand::withoutRun).containsExactly(vote(3, 2, 4, true));
-    cluster.drop(_ -> true);
-    cluster.restartWithoutHardState(3);
-    for (int question = 0; question < 2; question++) {
-      cluster.tick(3, Shorthand.HEARTBEAT_TICKS);
-      cluster.deliverAll();
-    }
-    assertThat(cluster.raft(3).awaitedTerms()).isNull();
-
-    cluster.timeout(1);
-    cluster.drop(CoreCluster.to(4));
-    cluster.deliverAll();
-    assertThat(cluster.raft(1).leads()).isFalse();
-    late.forEach(cluster::deliver);
-    votes.forEach(cluster::deliver);
-    cluster.deliverAll();
-    assertThat(cluster.raft(2).leads()).isTrue();
-    recovers(cluster);
-  }
-
   /// After a restart, no node knows of the commit of the removal, and the removed node has stopped.
   @ParameterizedTest
   @ValueSource(strings = {"1,2", "1,2,3"})
@@ -373,37 +309,6 @@ class RaftRejoinTest {
     cluster.restartWithoutHardState(last);
     letTimePass(cluster, 8 * ELECTION_TICKS);
     assertThat(cluster.raft(last).awaitedTerms()).isNull();
-  }
-
-  /// Node 3 votes twice in term 2, because no node remembers its first vote or the request for it.
-  @Test
-  void lateVoteDoesNotElectACandidateThatHasLostItsTermSince() {
-    CoreCluster cluster = CoreCluster.ofLogs("1", "1", "1");
-    cluster.timeout(1);
-    Message lateRequest = cluster.take(CoreCluster.to(3)).getFirst();
-    loseAndRegainHardState(cluster, 1);
-    cluster.deliver(lateRequest);
-    Message lateVote = cluster.take(CoreCluster.to(1)).getFirst();
-    loseAndRegainHardState(cluster, 3);
-    cluster.cut("1 | 2 3");
-    cluster.campaign(2);
-    cluster.timeout(1);
-    cluster.heal();
-    assertThat(cluster.raft(2).leads()).isTrue();
-    assertThat(cluster.raft(1).term()).isEqualTo(cluster.raft(2).term());
-
-    cluster.deliver(lateVote);
-
-    assertThat(cluster.raft(1).leads()).isFalse();
-  }
-
-  /// Other messages that are on their way are lost.
-  private static void loseAndRegainHardState(CoreCluster cluster, int node) {
-    cluster.drop(_ -> true);
-    cluster.restartWithoutHardState(node);
-    cluster.tick(node, 1);
-    cluster.deliverAll();
-    assertThat(cluster.raft(node).awaitedTerms()).isNull();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.raftctl.lab.simulation;
 
 import io.raftctl.lab.simulation.client.MembershipRequests;
 import io.raftctl.lab.simulation.client.SimulatedClients;
+import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.fault.LinkCut;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
@@ -82,7 +83,7 @@ final class FaultInjector {
       case Action.LoseDisk(NodeId id) -> restartWith(id, DirectoryMistakes::empty);
       case Action.CopyDisk(NodeId id) -> world.node(id).directory().copy();
       case Action.RollBack(NodeId id) -> restartWith(id, DirectoryMistakes::rollBack);
-      case Action.Rejoin(NodeId id) -> restartWith(id, DirectoryMistakes::allowRejoin);
+      case Action.Rejoin(NodeId id) -> rejoin(id);
       case Action.Neighbour(NodeId id, boolean isClone) ->
           new NeighbourCluster(world, id, isClone).start();
       case Action.Disk(NodeId id, DiskFault fault) -> world.node(id).disk().inject(fault);
@@ -94,6 +95,14 @@ final class FaultInjector {
   private void reset(NodeId id) {
     world.note(id, "the connections of " + id + " are reset");
     network.reset(id);
+  }
+
+  /// If the node's peers may have left or moved, it also gets the current addresses.
+  private void rejoin(NodeId id) {
+    if (!world.config().membersStay() || world.config().has(FaultConfig.MOVES)) {
+      membership.announce(world.node(id));
+    }
+    restartWith(id, DirectoryMistakes::allowRejoin);
   }
 
   private void restartWith(NodeId id, Consumer<DirectoryMistakes> change) {

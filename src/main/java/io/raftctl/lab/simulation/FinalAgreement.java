@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,8 +55,9 @@ final class FinalAgreement {
     this.world = world;
   }
 
-  /// Waits until all nodes agree. If they do not agree in time, this is allowed only if no node has
-  /// an intact copy of some entry. Its copies were damaged, or a power loss tore them within a
+  /// Waits until all nodes agree. If they do not agree in time, this is allowed only if too few
+  /// nodes are intact to elect a leader. The others have lost their disks or their terms, or have
+  /// an entry without an intact copy. Its copies were damaged, or a power loss tore them within a
   /// sector, which a start cannot tell from damage.
   ///
   /// @return whether all nodes agree
@@ -67,9 +69,7 @@ final class FinalAgreement {
     long deadline = world.nowMicros() + micros;
     while (!reached()) {
       boolean late = world.nowMicros() >= deadline;
-      if (late && world.safety().hasLostEntry() && running().noneMatch(this::canBeElected)) {
-        world.note("an entry is lost for good");
-        world.coverage().reach(Mark.ENTRY_LOST);
+      if (late && running().noneMatch(this::canBeElected) && hasLastingLoss()) {
         return false;
       }
       Violation.unless(
@@ -82,6 +82,25 @@ final class FinalAgreement {
       world.pass(100_000);
     }
     return true;
+  }
+
+  private boolean hasLastingLoss() {
+    if (world.safety().hasLostEntry()) {
+      world.note("an entry is lost for good");
+      world.coverage().reach(Mark.ENTRY_LOST);
+      return true;
+    }
+    return world.machines().stream().anyMatch(it -> it.lostDisk() || staysWithoutTerm(it));
+  }
+
+  /// Whether the node waits for the term of one that cannot report it.
+  private boolean staysWithoutTerm(SimulatedNode node) {
+    Raft raft = node.raft();
+    SortedSet<NodeId> awaited = raft == null ? null : raft.awaitedTerms();
+    return awaited != null
+        && awaited.stream()
+            .map(world::node)
+            .anyMatch(it -> !it.running() || !it.remembers() || it.lostDisk());
   }
 
   /// Checks a cluster whose nodes are far apart: the leader must keep its role, and each member
@@ -232,8 +251,14 @@ final class FinalAgreement {
 
   private boolean canBeElected(Raft candidate) {
     List<NodeId> notAhead =
-        running().filter(it -> it.last().compareTo(candidate.last()) <= 0).map(Raft::id).toList();
-    return world.safety().canBeElected(candidate.id(), candidate.members(), notAhead::contains);
+        running()
+            .filter(it -> it.last().compareTo(candidate.last()) <= 0)
+            .map(Raft::id)
+            .filter(it -> !staysWithoutTerm(world.node(it)))
+            .toList();
+    return candidate.members().votes(candidate.id())
+        && notAhead.contains(candidate.id())
+        && world.safety().canBeElected(candidate.id(), candidate.members(), notAhead::contains);
   }
 
   /// The leader of the latest term that has one, or null.

@@ -11,32 +11,17 @@ import java.util.random.RandomGenerator;
 /// on record: neither its votes nor its acceptances nor its answers to heartbeats count, and nobody
 /// votes for it.
 ///
-/// Why that is safe:
-/// - **A cluster begins**: nothing is recorded, so all members are trusted. The first entry of a
-///   log records the members that its leader has heard from. These are a majority, because the
-///   leader counted their votes, and usually all, because it waits some time for the others. So
-///   every node that holds any entry knows these records, and nothing is committed before them.
-/// - **A recovered cluster begins** with the same old entries on all nodes, which record nobody.
-///   The first entry after them has the role of the first entry of a log.
-/// - **Once there are records, only recorded members count.** A member that appears later counts
-///   from the entry on that records it. Otherwise a node whose log ends before that entry could be
-///   elected with the vote of a member that has accepted something and lost its disk since.
-/// - **A majority of recorded members is a majority of the voters.** So any two such majorities
-///   share a node, with the same incarnation. Two leaders could differ only in the members that
-///   they record. A record waits for a commit in the leader's own term, as all changes do, so the
-///   later leader knows the record of the earlier one.
-/// - **There is no leader**: every node checks the incarnations by its own log, for its own
-///   election. A node without its data is refused by each member whose log has its record. If the
-///   record is committed, these members are a majority.
-/// - **A node that lost its data and gets the log again** does not lead: its own log names another
-///   incarnation for it.
-/// - **Snapshots** contain the records with the configuration. A restored or recovered cluster
-///   takes none over, and each directory that is made for it has an incarnation of its own. **A
-///   member can rejoin** with an empty directory, if its operator allows it. One entry records the
-///   new incarnation and turns the member into a joining learner ([Configuration#rejoining]). That
-///   is the removal of one voter, which the others commit without it (thesis §4.1). From then on,
-///   no candidate can win with a vote of the old directory. The promotion adds one voter in the
-///   usual way, once that entry is committed and the node has caught up.
+/// The first entry of a cluster records the members that its leader has heard from, which are at
+/// least those that have elected it. Any two majorities of recorded members share a directory, so
+/// Raft's own rules apply (`models/identities.pml`). Snapshots contain the records. A restored or
+/// recovered cluster takes none over: the first entry after the old ones has the role of the first
+/// entry of a log.
+///
+/// **A member can rejoin** with an empty directory, if its operator allows it. One entry records
+/// the new incarnation and turns the member into a joining learner ([Configuration#rejoining]).
+/// That is the removal of one voter, which the others commit without it (thesis §4.1). From then
+/// on, no candidate can win with a vote of the old directory. The promotion adds one voter in the
+/// usual way, once that entry is committed and the node has caught up.
 ///
 /// **A removed member can be added again**, as a learner without a record. Older configurations
 /// still record its earlier directory, so they count no vote of a new one. If the earlier directory

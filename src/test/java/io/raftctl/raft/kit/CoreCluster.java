@@ -66,14 +66,20 @@ public final class CoreCluster {
 
   /// The same, with messages that contain the incarnations of the nodes.
   public static CoreCluster withIncarnations(int voters, int nodes) {
-    return withIncarnations(voters, nodes, HardState.INITIAL, List.of());
+    return withIncarnations(RaftConfig.Features.DEFAULT, RaftConfig.Limits.DEFAULT, voters, nodes);
+  }
+
+  public static CoreCluster withIncarnations(
+      RaftConfig.Features features, RaftConfig.Limits limits, int voters, int nodes) {
+    return withIncarnations(features, limits, voters, nodes, HardState.INITIAL, List.of());
   }
 
   /// A cluster of nodes 1 to `nodes` that was recovered from this log and has not run since.
   public static CoreCluster recovered(int nodes, String log) {
     List<Entry> entries = Shorthand.log(log);
     HardState hardState = new HardState(entries.getLast().term() + 1, null);
-    return withIncarnations(nodes, nodes, hardState, entries);
+    return withIncarnations(
+        RaftConfig.Features.DEFAULT, RaftConfig.Limits.DEFAULT, nodes, nodes, hardState, entries);
   }
 
   /// The same with a [RestoreEntry] for each node, whose revision is the number of the node.
@@ -90,16 +96,16 @@ public final class CoreCluster {
   }
 
   private static CoreCluster withIncarnations(
-      int voters, int nodes, HardState hardState, List<Entry> entries) {
+      RaftConfig.Features features,
+      RaftConfig.Limits limits,
+      int voters,
+      int nodes,
+      HardState hardState,
+      List<Entry> entries) {
     CoreCluster cluster = new CoreCluster(0);
     for (int node = 1; node <= nodes; node++) {
       RaftConfig config =
-          Shorthand.config(
-              node,
-              100L * node,
-              node <= voters ? voters : 0,
-              RaftConfig.Features.DEFAULT,
-              RaftConfig.Limits.DEFAULT);
+          Shorthand.config(node, 100L * node, node <= voters ? voters : 0, features, limits);
       CoreNode core = new CoreNode(config, hardState, entries);
       cluster.nodes.put(core.id, core);
     }
@@ -330,6 +336,7 @@ public final class CoreCluster {
   /// Crashes a node, and starts it again on an earlier [MemoryDisk#copy] of its disk.
   public void rollBack(int node, MemoryDisk copy) {
     crash(node);
+    invariants.keepFormerDisk(node(node));
     node(node).disk.replaceWith(copy);
     restart(node);
   }
@@ -461,6 +468,7 @@ public final class CoreCluster {
     CoreNode lost = node(node);
     drop(sentBy(node));
     invariants.forget(lost.id);
+    invariants.keepFormerDisk(lost);
     nodes.put(lost.id, lost.wiped(mayRejoin));
   }
 

@@ -25,6 +25,13 @@ final class CoreInvariants {
 
   private final Map<NodeId, Seen> seen = new TreeMap<>();
 
+  /// A leader may still count the acceptances of these lost or rolled-back disks.
+  private final Map<NodeId, List<MemoryDisk>> formerDisks = new TreeMap<>();
+
+  void keepFormerDisk(CoreNode node) {
+    formerDisks.computeIfAbsent(node.id, _ -> new ArrayList<>()).add(node.disk.copy());
+  }
+
   /// Called after a crash, in which the node may lose unsynced data.
   void forget(NodeId node) {
     seen.remove(node);
@@ -99,12 +106,17 @@ final class CoreInvariants {
       Entry entry = node.applied.get(index);
       require(entry.index() == index + 1, node, "applied " + entry + " out of order");
       List<NodeId> holders =
-          nodes.stream().filter(it -> it.disk.keeps(entry)).map(it -> it.id).toList();
+          nodes.stream().filter(it -> hasSynced(it, entry)).map(it -> it.id).toList();
       boolean decided = node.raft().members().hasQuorum(holders::contains);
       require(decided, node, "committed " + entry + " on the disks of " + holders + " only");
       committed.add(entry);
       committedIn.add(node.raft().term());
     }
+  }
+
+  private boolean hasSynced(CoreNode node, Entry entry) {
+    return node.disk.keeps(entry)
+        || formerDisks.getOrDefault(node.id, List.of()).stream().anyMatch(it -> it.keeps(entry));
   }
 
   /// Leader Completeness (§5.4), for the leaders of later terms.

@@ -86,6 +86,10 @@ public final class MemoryDisk implements EntrySource {
     return covered || entry.index() <= synced.base.index() || synced.entries.contains(entry);
   }
 
+  public boolean isSynced() {
+    return unsynced.isEmpty();
+  }
+
   public HardState syncedHardState() {
     return synced.hardState;
   }

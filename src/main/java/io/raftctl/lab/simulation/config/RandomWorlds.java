@@ -33,7 +33,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
   /// The world of a seed with the user's options.
   public static RandomWorlds of(long seed, RunOptions options) {
     RandomGenerator random = new SplittableRandom(seed).split();
-    ActiveFaults faults = new ActiveFaults(options, new SplittableRandom(~seed));
+    ActiveFaults faults = new ActiveFaults(options);
     return new Draw(seed, random, faults).draw(options);
   }
 
@@ -46,7 +46,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP) ? 1 : 0, pick(0, 1, 2, 2));
       RotConfig rot = rot();
 
-      EnumSet<FaultConfig> possibleFaults = possibleFaults(rot);
+      EnumSet<FaultConfig> possibleFaults = possibleFaults();
       LinkConfig links = links();
       DiskConfig disks = disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS));
       NodeConfig core = core();
@@ -119,8 +119,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           faults.has(NamedFault.BIT_ROT, !oneIn(3)));
     }
 
-    /// If the user has chosen faults, entries are damaged in each world with bit rot, unless the
-    /// world also has lost disks or changes of the members ([ActiveFaults]).
+    /// If the user has chosen faults, entries are damaged in each world with bit rot.
     private RotConfig rot() {
       RotConfig drawn =
           switch (random.nextInt(12)) {
@@ -131,9 +130,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       if (!faults.isNamed()) {
         return drawn;
       }
-      boolean stay =
-          !faults.isNamed(NamedFault.LOST_DISK) && !faults.isNamed(NamedFault.MEMBERSHIP);
-      if (!faults.isNamed(NamedFault.BIT_ROT) || !stay) {
+      if (!faults.isNamed(NamedFault.BIT_ROT)) {
         return RotConfig.NONE;
       }
       return drawn == RotConfig.NONE ? RotConfig.SPARED : drawn;
@@ -180,7 +177,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           own.nextBoolean() ? 0 : 1 << 20);
     }
 
-    private EnumSet<FaultConfig> possibleFaults(RotConfig rot) {
+    private EnumSet<FaultConfig> possibleFaults() {
       EnumSet<FaultConfig> all = EnumSet.noneOf(FaultConfig.class);
       boolean crashes = faults.has(NamedFault.KILL, oneIn(2));
       put(all, FaultConfig.CRASHES, crashes || faults.isNamed(NamedFault.BIT_ROT));
@@ -204,9 +201,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       put(all, FaultConfig.FULL_DISKS, faults.has(NamedFault.FULL_DISK, oneIn(2)));
       put(all, FaultConfig.FAILING_DISKS, faults.hasNameless(oneIn(4)));
       put(all, FaultConfig.HANGING_DISKS, faults.has(NamedFault.SLOW_DISK, oneIn(4)));
-      boolean wipes = faults.has(NamedFault.LOST_DISK, !oneIn(4));
-      // If damaged entries must be repaired, no node loses its disk with the intact copies.
-      put(all, FaultConfig.LOST_DISKS, wipes && rot != RotConfig.SPARED);
+      put(all, FaultConfig.LOST_DISKS, faults.has(NamedFault.LOST_DISK, !oneIn(4)));
       return all;
     }
 

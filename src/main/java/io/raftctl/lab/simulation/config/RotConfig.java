@@ -6,10 +6,11 @@ import io.raftctl.lab.Named;
 public enum RotConfig implements Named {
   NONE,
 
-  /// Entries whose copy on another node is spared: the cluster must repair them.
+  /// Entries whose copy on another node is spared: the cluster must repair them, unless that copy
+  /// is lost with its disk or its member.
   SPARED,
 
   /// Any entries: if no node has an intact copy, the cluster may stop answering, but must not give
-  /// wrong answers.
+  /// wrong answers. Nor does the loss of a disk or of a term wait until other nodes have recovered.
   ANY
 }

@@ -5,6 +5,7 @@ import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.DurableModel;
 import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
@@ -14,6 +15,7 @@ import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.RefusalKind;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the data directory of a machine by an empty one or by an old copy, and lets its node
@@ -121,15 +123,27 @@ public final class DirectoryMistakes {
         disk, original.world().safety().disk(original.id()).copy(), original.incarnation());
   }
 
-  /// Whether a rollback is safe even if nobody notices it: the node forgets no vote, and all other
-  /// voters have the entries that it forgets.
+  /// Whether a rollback is safe even if nobody notices it: the node forgets no vote and no change
+  /// of the members, the others are a majority, and they all have the entries that it forgets.
   public boolean mayRollBack() {
     DurableModel now = world.safety().disk(id);
+    Configuration members = world.safety().members();
     return copy != null
         && world.mayLoseDisk(node)
-        && world.safety().members().identity().isFounded()
+        && world.areAllRecovered()
+        && members.identity().isFounded()
+        && members.hasQuorum(other -> !other.equals(id))
         && copy.content.hardState().equals(now.hardState())
-        && world.voters().stream().allMatch(it -> world.safety().disk(it).holdsAllUpTo(now.last()));
+        && !losesConfiguration(copy.content, now)
+        && members.members().stream()
+            .allMatch(it -> world.safety().disk(it).holdsAllUpTo(now.last()));
+  }
+
+  private boolean losesConfiguration(DurableModel old, DurableModel now) {
+    return old.lastIndex() < now.base().index()
+        || LongStream.rangeClosed(old.lastIndex() + 1, now.lastIndex())
+            .mapToObj(index -> world.safety().written(now.at(index)))
+            .anyMatch(entry -> entry == null || entry.shownKind() == Entry.Kind.CONFIGURATION);
   }
 
   /// Gives the stopped node the disk of the last [#copy].

@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.world;
 
-import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.RotConfig;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
@@ -154,10 +153,8 @@ final class DiskRot {
   /// Damages the data of some synced entries, by flipped bits or by a write to the wrong place.
   void entries() {
     WorldConfig config = world.config();
-    // Only members are asked for a damaged entry, and those that hold it must keep it.
-    boolean stay = config.membersStay() && !config.has(FaultConfig.LOST_DISKS);
-    boolean isRepairable = config.disks().rot() == RotConfig.SPARED && stay;
-    boolean rots = isRepairable || config.disks().rot() == RotConfig.ANY;
+    boolean isRepairable = config.disks().rot() == RotConfig.SPARED;
+    boolean rots = config.disks().rot() != RotConfig.NONE;
     // Entries may be the only source of a value that is corrupt in the checkpoint of another node.
     boolean areValuesIntact =
         world.machines().stream()

@@ -1,6 +1,7 @@
 package io.raftctl.lab.simulation.world;
 
 import io.raftctl.api.Address;
+import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.raft.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class NeighbourCluster {
   public static boolean fits(World world, NodeId shared) {
     return !world.hasNeighbour()
         && world.injectedBug().harms() == null
+        && world.config().membersStay()
+        && !world.config().has(FaultConfig.MOVES)
+        && world.areAllRecovered()
         && world.mayLoseDisk(world.node(shared))
         && world.safety().members().identity().isFounded();
   }

@@ -1,7 +1,7 @@
 package io.raftctl.lab.simulation.world;
 
 import io.raftctl.api.Address;
-import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.RotConfig;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.coverage.ClusterStates;
 import io.raftctl.lab.simulation.coverage.Coverage;
@@ -20,6 +20,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
+import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.transport.Greeting;
 import java.time.Duration;
@@ -372,6 +373,7 @@ public final class World {
     SortedMap<NodeId, String> recorded = safety.members().addresses();
     // A node that was added again reports no address while its own log still has it removed.
     return mover.canWork()
+        && !mover.lostDisk()
         && (config.membersStay()
             || mover.members().rejoinsOf(mover.id()) == safety.members().rejoinsOf(mover.id()))
         && recorded.containsKey(mover.id())
@@ -379,20 +381,43 @@ public final class World {
             .allMatch(member -> node(member).address().toString().equals(recorded.get(member)));
   }
 
-  /// Whether a node may lose its disk now, because the others have a majority without it and know
-  /// its incarnation.
+  /// Whether a node may lose its disk now, because the other members are a majority and know its
+  /// incarnation.
   public boolean mayLoseDisk(SimulatedNode candidate) {
-    // A node without entries cannot distinguish this cluster from a new one. So all others must
-    // have entries, be known to the log and form a majority, and the members must not change.
+    Configuration members = safety.members();
+    // A node without entries cannot distinguish this cluster from a new one. So all other founders
+    // must have entries.
     return voters().size() >= 3
-        && config.membersStay()
-        && !config.has(FaultConfig.MOVES)
-        && voters().contains(candidate.id())
         && voters().stream().allMatch(voter -> safety.disk(voter).lastIndex() > 0)
-        && safety.members().incarnations().keySet().containsAll(voters())
-        && voters().stream().noneMatch(voter -> safety.disk(voter).lacksSnapshot())
-        && machines.stream().noneMatch(SimulatedNode::mayHaveCorruptValues)
-        && machines.stream().allMatch(node -> node.remembers() && !node.lostDisk());
+        && candidate.canWork()
+        && members.contains(candidate.id())
+        && members.hasRecorded(members.members())
+        && isAtRecordedAddress(candidate)
+        && machines.stream().noneMatch(SimulatedNode::lostDisk)
+        && (allowsAnyOverlap()
+            || (members.hasQuorum(node -> !node.equals(candidate.id())) && areAllRecovered()));
+  }
+
+  /// A node with an empty disk cannot report that it has moved.
+  private boolean isAtRecordedAddress(SimulatedNode node) {
+    String first = firstAddress(node.id()).toString();
+    return safety
+        .members()
+        .addresses()
+        .getOrDefault(node.id(), first)
+        .equals(node.address().toString());
+  }
+
+  /// Whether faults may overlap so that the cluster never recovers.
+  private boolean allowsAnyOverlap() {
+    return config.disks().rot() == RotConfig.ANY;
+  }
+
+  /// Whether no node lacks its term, its snapshot or values.
+  boolean areAllRecovered() {
+    return machines.stream()
+        .allMatch(it ->
+            it.remembers() && !it.mayHaveCorruptValues() && !safety.disk(it.id()).lacksSnapshot());
   }
 
   /// Measures the distance to the node `to`, if the nodes are far apart.
@@ -442,10 +467,11 @@ public final class World {
   /// Whether a node may lose its term and vote now. Two nodes that have lost theirs cannot help
   /// each other.
   public boolean mayForget(NodeId forgetful) {
-    return !hasFailedJoiner()
-        && machines.stream()
-            .allMatch(
-                node -> (node.id().equals(forgetful) || node.remembers()) && !node.lostDisk());
+    return allowsAnyOverlap()
+        || (!hasFailedJoiner()
+            && machines.stream()
+                .allMatch(
+                    node -> (node.id().equals(forgetful) || node.remembers()) && !node.lostDisk()));
   }
 
   /// A number for a session or a lease, which differs from all others.

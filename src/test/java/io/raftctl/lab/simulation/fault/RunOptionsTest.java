@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.lab.Named;
+import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.RandomWorlds;
+import io.raftctl.lab.simulation.config.RotConfig;
+import io.raftctl.lab.simulation.config.WorldConfig;
 import java.util.EnumSet;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class RunOptionsTest {
@@ -33,18 +36,12 @@ class RunOptionsTest {
   }
 
   @Test
-  void incompatibleFaultsNeverOccurTogether() {
-    boolean lost = false;
-    boolean churn = false;
+  void namedFaultsOccurTogether() {
+    RunOptions options = new RunOptions(0, RunOptions.faults("lost-disk,membership,bit-rot"));
     for (int seed = 1; seed <= 20; seed++) {
-      ActiveFaults faults =
-          new ActiveFaults(new RunOptions(0, RunOptions.faults("all")), new SplittableRandom(seed));
-      lost |= faults.has(NamedFault.LOST_DISK, false);
-      churn |= faults.has(NamedFault.MEMBERSHIP, false);
-      assertThat(
-              faults.has(NamedFault.LOST_DISK, false) && faults.has(NamedFault.MEMBERSHIP, false))
-          .isFalse();
+      WorldConfig world = RandomWorlds.of(seed, options).world();
+      assertThat(world.faults()).contains(FaultConfig.LOST_DISKS, FaultConfig.CHANGES);
+      assertThat(world.disks().rot()).isNotEqualTo(RotConfig.NONE);
     }
-    assertThat(lost && churn).isTrue();
   }
 }

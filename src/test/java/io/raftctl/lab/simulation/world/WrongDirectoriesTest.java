@@ -13,9 +13,11 @@ import io.raftctl.lab.simulation.world.MixedDirectories.Origin;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.storage.DataDirectory;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Soak;
+import io.raftctl.transport.RefusalKind;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -221,6 +223,38 @@ class WrongDirectoriesTest {
     world.anyLeader().orElseThrow().stop();
     world.pass(PAUSE);
     assertThat(read(follower)).isEqualTo("ours");
+  }
+
+  /// A second world continues from copies of all disks, as a cluster does before its majority is
+  /// rolled back. Then its third node meets the other two of the first world.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodeWithOtherEntriesThanTheMajorityEnds(boolean hasSnapshots) {
+    MixedDirectories cluster =
+        new MixedDirectories(
+            1, Origin.FOUNDED, Collections.nCopies(3, Directory.INTACT), hasSnapshots, false);
+    World world = cluster.ours;
+    World before = world.neighbour(2, "node-");
+    before.safety().continueFrom(world.safety());
+    before.voters().forEach(id -> before.node(id).directory().cloneFrom(world.node(id)));
+    before.machines().forEach(SimulatedNode::start);
+    cluster.machines.stream().limit(2).forEach(SimulatedNode::start);
+    world.pass(PAUSE);
+    for (World each : List.of(before, world)) {
+      assertThat(submit(each.anyLeader().orElseThrow(), "put a " + (each == world)))
+          .isInstanceOf(Answer.Done.class);
+    }
+    before.machines().forEach(SimulatedNode::stop);
+
+    SimulatedNode third = before.node(cluster.machines.getLast().id());
+    before.reroute((_, address) -> address.equals(third.address()) ? third : world.at(address));
+    world.reroute((_, address) -> address.equals(third.address()) ? third : world.at(address));
+    third.start();
+    await(world, () -> third.storage().contents().contains(DataDirectory.OUTDATED));
+
+    assertThat(third.run().peering().expulsion().join().kind()).isEqualTo(RefusalKind.DIVERGED);
+    assertThat(read(third)).isNull();
+    assertThat(read(cluster.machines.getFirst())).isEqualTo("ours");
   }
 
   /// One node crashes at each disk operation of the founding, and returns after the others have had
