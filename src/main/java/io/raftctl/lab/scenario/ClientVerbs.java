@@ -11,6 +11,7 @@ import io.raftctl.lab.simulation.world.NodePicture;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -204,9 +205,12 @@ final class ClientVerbs {
   }
 
   private void log(Request request) {
-    NodeId node = cluster.node(request.after("dump"));
-    for (Inspection.Found entry : cluster.world().picture(node).stored()) {
-      request.line.print(entry.id().index() + "\t" + entry.id().term() + "\t" + content(entry));
+    NodePicture node = cluster.world().picture(cluster.node(request.after("dump")));
+    for (Inspection.Found entry : node.stored()) {
+      // A compacted entry stays on the disk until its whole segment can be removed.
+      if (entry.id().index() >= node.status().log().firstIndex()) {
+        request.line.print(entry.id().index() + "\t" + entry.id().term() + "\t" + content(entry));
+      }
     }
   }
 
@@ -215,7 +219,7 @@ final class ClientVerbs {
     if (data == null) {
       return "damaged";
     }
-    return switch (entry.kind()) {
+    return switch (new Entry(entry.id(), entry.kind(), data).shownKind()) {
       case NO_OP -> "no-op";
       case CONFIGURATION -> "configuration";
       case COMMAND -> "command\t" + text(CommandEnvelope.decode(data));

@@ -218,7 +218,8 @@ final class FinalAgreement {
     if (!probeDone
         || leader == null
         || leader.members().joint()
-        || !leader.members().joining().isEmpty()) {
+        || !leader.members().joining().stream()
+            .allMatch(it -> world.node(it).directory().isExcluded())) {
       return false;
     }
     for (NodeId member : leader.members().members()) {

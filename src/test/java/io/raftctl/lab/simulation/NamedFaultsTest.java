@@ -151,16 +151,15 @@ class NamedFaultsTest {
   }
 
   @Test
-  void withAllFaultsSomeWorldsDamageEntries() {
+  void withAllFaultsEachWorldDamagesEntriesLosesDisksAndChangesMembers() {
     RunOptions all = new RunOptions(0, EnumSet.allOf(NamedFault.class));
     Set<RotConfig> rots = EnumSet.noneOf(RotConfig.class);
     for (long seed = 1; seed <= 50; seed++) {
       WorldConfig world = RandomWorlds.of(seed, all).world();
       rots.add(world.disks().rot());
-      boolean excludesRot = world.has(FaultConfig.LOST_DISKS) || world.has(FaultConfig.CHANGES);
-      assertThat(world.disks().rot() == RotConfig.NONE).isEqualTo(excludesRot);
+      assertThat(world.faults()).contains(FaultConfig.LOST_DISKS, FaultConfig.CHANGES);
     }
-    assertThat(rots).contains(RotConfig.NONE, RotConfig.SPARED);
+    assertThat(rots).containsOnly(RotConfig.SPARED, RotConfig.ANY);
   }
 
   /// An option changes only its own property; the rest of a world is still drawn from its seed.

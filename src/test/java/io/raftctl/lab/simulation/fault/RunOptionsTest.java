@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.lab.Named;
-import io.raftctl.lab.simulation.config.FaultConfig;
-import io.raftctl.lab.simulation.config.RandomWorlds;
-import io.raftctl.lab.simulation.config.RotConfig;
-import io.raftctl.lab.simulation.config.WorldConfig;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
@@ -33,15 +29,5 @@ class RunOptionsTest {
         .hasMessageStartingWith("'' is not a nemesis; choose from ");
     assertThatThrownBy(() -> RunOptions.faults("none,partition"))
         .hasMessage("'none' excludes all other faults");
-  }
-
-  @Test
-  void namedFaultsOccurTogether() {
-    RunOptions options = new RunOptions(0, RunOptions.faults("lost-disk,membership,bit-rot"));
-    for (int seed = 1; seed <= 20; seed++) {
-      WorldConfig world = RandomWorlds.of(seed, options).world();
-      assertThat(world.faults()).contains(FaultConfig.LOST_DISKS, FaultConfig.CHANGES);
-      assertThat(world.disks().rot()).isNotEqualTo(RotConfig.NONE);
-    }
   }
 }
