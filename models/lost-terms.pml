@@ -160,7 +160,8 @@ inline findRemoved() {
   :: !has(committed, known) -> known = entry[known].previous
   :: else -> break
   od;
-  removed = without(FOUNDERS | added[known], membersAt(known) | members(self))
+  removed = without(FOUNDERS | added[known],
+                    membersAt(known) | members(self) | without(added[me.last], added[known]))
 }
 
 /* ReportedTerms.missing. */

@@ -117,6 +117,6 @@ public record NodeStatus(
 
   /// Whether the removal of a node is committed, and no later entry adds it again.
   public boolean isRemoved(NodeId node) {
-    return committedMembers.removed().contains(node) && !members.contains(node);
+    return committedMembers.staysRemovedUntil(members, node);
   }
 }

@@ -232,8 +232,9 @@ final class RaftState {
 
   /// The nodes whose removal is committed, and that no later entry adds again.
   SortedSet<NodeId> removedForCertain() {
-    TreeSet<NodeId> removed = new TreeSet<>(configurations.at(commitIndex).removed());
-    removed.removeIf(members()::contains);
+    Configuration committed = configurations.at(commitIndex);
+    TreeSet<NodeId> removed = new TreeSet<>(committed.removed());
+    removed.removeIf(node -> !committed.staysRemovedUntil(members(), node));
     return removed;
   }
 

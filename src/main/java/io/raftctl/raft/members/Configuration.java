@@ -229,6 +229,14 @@ public record Configuration(
     return rejoins.getOrDefault(node, 0L);
   }
 
+  /// Whether the node is removed here, and no entry up to `later` has added it again. If one has,
+  /// its second removal may not be committed although the first one is.
+  public boolean staysRemovedUntil(Configuration later, NodeId node) {
+    return removed.contains(node)
+        && !later.contains(node)
+        && later.rejoinsOf(node) == rejoinsOf(node);
+  }
+
   /// The configuration in which a member has a new data directory. A voter becomes a joining
   /// learner.
   public Configuration rejoining(NodeId member, long incarnation) {

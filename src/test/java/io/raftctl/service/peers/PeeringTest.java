@@ -1,6 +1,7 @@
 package io.raftctl.service.peers;
 
 import static io.raftctl.raft.kit.Shorthand.id;
+import static io.raftctl.raft.kit.Shorthand.nodes;
 import static io.raftctl.service.peers.PeeredNode.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +14,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.members.TermOpenings;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -160,6 +163,27 @@ class PeeringTest {
       one.node.committedMembers = null;
       assertThat(refusal(member(2))).isEqualTo(RefusalKind.EXCLUDED);
       assertThat(refusal(foreign(2))).isEqualTo(RefusalKind.OTHER_HISTORY);
+    }
+
+    @Test
+    void secondRemovalExcludesANodeOnlyOnceItIsCommittedToo() {
+      Configuration removed = without(OURS, 2);
+      Configuration returned =
+          new MembershipChange(removed.voters(), nodes("2"), nodes(""), new TreeMap<>())
+              .from(removed);
+      Greeting two = greeting(2, 12, returned, false);
+      one.node.members = without(returned, 2);
+      one.node.committedMembers = removed;
+      assertThat(refusal(two)).isNull();
+
+      one.node.committedMembers = one.node.members;
+      assertThat(refusal(two)).isEqualTo(RefusalKind.EXCLUDED);
+    }
+
+    private static Configuration without(Configuration members, int node) {
+      TreeSet<NodeId> voters = new TreeSet<>(members.voters());
+      voters.remove(id(node));
+      return new MembershipChange(voters, nodes(""), nodes(""), new TreeMap<>()).from(members);
     }
 
     /// Otherwise the acceptance of that entry is lost, and commits wait for an election timeout.
