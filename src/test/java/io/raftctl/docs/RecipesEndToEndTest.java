@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,6 +139,18 @@ class RecipesEndToEndTest {
     assertThat(start("./continue", "").waitFor()).as("a fourth host passes too").isZero();
     assertThat(runsOf("backup")).hasSize(1);
     assertThat(backup.isAlive()).isTrue();
+  }
+
+  @Test
+  void serviceRegistersAgainAfterItsLeaseHasEnded() throws Exception {
+    start("services/web/", "name=one address=db1:80");
+    Supplier<String> registered = () -> client.run("get", "services/web/one").out();
+    Await.until("it has registered", () -> registered.get().equals("db1:80\n"));
+
+    String lease = client.run("ttl", "services/web/one", "-o", "json").json().getString("lease");
+    assertThat(client.run("lease", "revoke", lease).out()).isEqualTo("OK\n");
+
+    Await.until("it has registered again", () -> registered.get().equals("db1:80\n"));
   }
 
   @Test

@@ -37,6 +37,7 @@ public final class CommandRun {
   private final CommandMark mark = new CommandMark();
   private final AtExit atExit = new AtExit("end-command", this::end);
   private volatile @Nullable Process process;
+  private volatile boolean isAborted;
 
   // The fields below are guarded by this object.
 
@@ -157,7 +158,7 @@ public final class CommandRun {
   /// Whether a signal to this process has ended the command, whose exit code then says nothing
   /// about its work.
   public synchronized boolean wasInterrupted() {
-    return ended;
+    return ended || isAborted;
   }
 
   /// Ends the run. It waits for a call of [#end], which holds the monitor until it is over.
@@ -203,6 +204,27 @@ public final class CommandRun {
     }
     kill();
     all.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /// Lets the command finish its work, and kills it after the grace period. A command that has got
+  /// a signal together with this process is [ended][#end] instead.
+  public void drain() throws InterruptedException {
+    Process running = process;
+    if (running == null || hasGotSignal(running)) {
+      end();
+    } else if (!running.waitFor(grace)) {
+      abort();
+    }
+  }
+
+  /// Kills the command at once. It counts as [interrupted][#wasInterrupted].
+  public void abort() {
+    isAborted = true;
+    kill();
+  }
+
+  private synchronized boolean hasGotSignal(Process running) {
+    return groupSignal != null && groupSignal.receivers().test(running.toHandle());
   }
 
   /// Kills the command and all that it has started.

@@ -27,14 +27,19 @@ import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
+import org.jline.utils.Signals;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `get`: reads a key or all keys with a prefix, waits for a key, or takes one as a job.
 public final class GetCommand extends Subcommand {
+  private static final Duration FOREVER = Duration.ofDays(100 * 365);
+
   private final IntConsumer exit;
   private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final OptionSpec prefix =
@@ -55,7 +60,7 @@ public final class GetCommand extends Subcommand {
       syntax.duration("--wait", "Wait up to this time for the key to exist.", Durations::parseWait);
   private final OptionSpec until =
       syntax.option("--value", "V", "Require this value, or with --wait, wait for it.");
-  private final JobWorker worker = new JobWorker(syntax);
+  private final WorkerOptions worker = new WorkerOptions(syntax);
   private final ConsistencyOption consistency = new ConsistencyOption(syntax);
   private final ClientOptions client = new ClientOptions(syntax);
 
@@ -70,7 +75,8 @@ public final class GetCommand extends Subcommand {
     Print the value of a key.
 
     Exit code 1: the key does not exist, or the revision was compacted.
-    CMD stands after --, and reads the job from standard input. get exits with its code.
+    CMD stands after --, and reads the job from standard input. For one job, get exits with
+    its code.
 
     Examples:
       value=$(raftctl get greeting) || echo 'no greeting'
@@ -79,6 +85,7 @@ public final class GetCommand extends Subcommand {
       raftctl get user/ --prefix --limit 10
       raftctl get greeting --wait 1m
       raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take -- cat
+      raftctl get jobs/ --prefix --take --until-empty --max-attempts 5 -- cat
     """;
   }
 
@@ -145,6 +152,7 @@ public final class GetCommand extends Subcommand {
     if (!Options.isSet(prefix) || !Options.isSet(take) || Options.isSet(raw)) {
       throw ClusterException.usage("a command needs --prefix and --take, and excludes --raw", "");
     }
+    worker.refuseConflicts(Bytes.of(key.<String>getValue()), wait.getValue() != null);
     if (!report.console().hasInput()) {
       throw ClusterException.usage("get cannot run a command here", "run it from a shell");
     }
@@ -172,10 +180,11 @@ public final class GetCommand extends Subcommand {
       return report.misused("the key is empty", "name a key or a prefix");
     }
     KeyRange keys = Options.isSet(prefix) ? KeyRange.prefix(name) : KeyRange.key(name);
-    Deadline deadline = Deadline.after(Options.valueOr(wait, Duration.ZERO));
+    Deadline deadline =
+        Deadline.after(Options.valueOr(wait, worker.isLasting() ? FOREVER : Duration.ZERO));
     if (Options.isSet(take)) {
       WorkQueue queue = new WorkQueue(store, keys, deadline);
-      return words.isEmpty() ? printTaken(queue, report) : runJob(words, queue, report);
+      return words.isEmpty() ? printTaken(queue, report) : work(words, queue, report);
     }
     String wanted = until.getValue();
     KeyValue found =
@@ -213,13 +222,23 @@ public final class GetCommand extends Subcommand {
         problem + ", so it was put back", "check the disk or the program that reads the output");
   }
 
-  private ExitCode runJob(List<String> words, WorkQueue queue, Report report)
+  private ExitCode work(List<String> words, WorkQueue queue, Report report)
       throws InterruptedException {
-    WorkQueue.HeldJob job = queue.hold(worker.ttl());
-    if (job == null) {
-      return reportNoJob(queue, report);
+    JobWorker jobs = new JobWorker(words, worker, queue, report);
+    List<String> signals = worker.drains() ? List.of("TERM", "INT", "HUP") : List.of();
+    Map<String, Object> handlers = new HashMap<>();
+    signals.forEach(signal -> handlers.put(signal, Signals.register(signal, jobs::stop)));
+    Integer code;
+    try (queue) {
+      code = worker.isLasting() ? Integer.valueOf(jobs.runAll()) : jobs.runOne();
+    } finally {
+      handlers.forEach(Signals::unregister);
     }
-    int code = worker.run(words, job, queue, report);
+    if (code == null) {
+      return queue.isCancelled()
+          ? report.negative(NegativeCode.NOT_FOUND, "no job was free before the signal", "")
+          : reportNoJob(queue, report);
+    }
     if (code != 0) {
       exit.accept(code);
     }

@@ -37,6 +37,8 @@ final class GuardedCommand implements AutoCloseable {
   /// The time in which a program such as an editor restores the terminal after Ctrl-Z.
   private static final long STOP_DELAY_NANOS = 200_000_000;
 
+  private static final Duration MOMENT = Duration.ofMillis(20);
+
   private final Candidate candidate;
   private final OnLost onLost;
   final CommandRun command;
@@ -49,13 +51,14 @@ final class GuardedCommand implements AutoCloseable {
   /// Whether `--on-lost` has taken effect.
   private boolean lost;
 
-  private boolean isAbandoned;
+  private boolean isDetached;
 
   /// The end of a command.
   ///
   /// @param exitCode the exit code that a shell would return, also if the command cannot be run
   /// @param lost whether the key was lost while the command ran
-  record End(int exitCode, boolean lost) {}
+  /// @param hasStarted false if the command cannot be run
+  record End(int exitCode, boolean lost, boolean hasStarted) {}
 
   GuardedCommand(Candidate candidate, OnLost onLost, Duration grace) {
     this.command = new CommandRun(grace);
@@ -75,15 +78,17 @@ final class GuardedCommand implements AutoCloseable {
   ///
   /// @param warning the text that reports a loss
   End run(List<String> words, String warning, Report report) throws InterruptedException {
-    return run(words, Map.of(), null, warning, report);
+    return run(words, Map.of(), null, () -> {}, warning, report);
   }
 
   /// @param more variables besides those of the lock
   /// @param input the command's standard input; null for that of this process
+  /// @param lasting is run if the command does not end at once
   End run(
       List<String> words,
       Map<String, String> more,
       @Nullable Bytes input,
+      Runnable lasting,
       String warning,
       Report report)
       throws InterruptedException {
@@ -102,7 +107,7 @@ final class GuardedCommand implements AutoCloseable {
                 : command.start(words, variables, input.shared(), report.console());
       } catch (ClusterException e) {
         report.fail(e.problem());
-        return new End(CommandRun.exitCode(e), false);
+        return new End(CommandRun.exitCode(e), false, false);
       }
       if (watchdog != null) {
         watchdog.guard(process.pid());
@@ -111,6 +116,9 @@ final class GuardedCommand implements AutoCloseable {
       Runnable react = () -> reactToLoss(process, warning, report);
       Thread guard = Thread.ofPlatform().daemon().name("guard").start(() -> afterLoss(react));
       try {
+        if (!process.waitFor(MOMENT)) {
+          lasting.run();
+        }
         int exitCode = command.awaitEnd();
         if (candidate.isLost()) {
           react.run(); // The guard may not have run since this process was continued.
@@ -149,7 +157,7 @@ final class GuardedCommand implements AutoCloseable {
 
   private synchronized End end(int exitCode) {
     over = true;
-    return new End(exitCode, lost);
+    return new End(exitCode, lost, true);
   }
 
   private synchronized void reactToLoss(Process process, String warning, Report report) {
@@ -187,18 +195,15 @@ final class GuardedCommand implements AutoCloseable {
     candidate.close();
   }
 
-  /// Leaves the key until its lease ends. The command must have ended.
-  void abandon() {
-    if (atExit.unset()) {
-      candidate.abandon();
-      isAbandoned = true;
-    }
+  /// Leaves the key and its lease to the caller. The command must have ended.
+  void detach() {
+    isDetached = atExit.unset();
   }
 
-  /// Deletes the key, unless it was abandoned. The command must have ended.
+  /// Deletes the key, unless it was detached. The command must have ended.
   @Override
   public void close() {
-    if (!isAbandoned && atExit.unset()) {
+    if (!isDetached && atExit.unset()) {
       candidate.close();
     }
   }

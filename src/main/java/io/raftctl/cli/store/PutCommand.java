@@ -104,7 +104,8 @@ public final class PutCommand extends Subcommand {
     try (InputStream in =
         isPiped ? console.in() : Files.newInputStream(console.directory().resolve(name))) {
       byte[] bytes = in.readNBytes(CommandSize.BYTES_MAX + 1);
-      if (isPiped && bytes.length == 0) { // The command before the pipe may have failed.
+      // The command before a pipe may have failed. An empty file is meant, as for an empty job.
+      if (isPiped && bytes.length == 0 && !console.isInputAFile()) {
         throw ClusterException.usage("standard input is empty", "write '' for an empty value");
       }
       return Bytes.wrap(bytes);

@@ -10,6 +10,7 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,11 @@ public record Console(
   /// Whether the command has a standard input. Otherwise the argument `-` cannot stand for it.
   public boolean hasInput() {
     return in != NO_INPUT;
+  }
+
+  /// Whether standard input was redirected from a file.
+  public boolean isInputAFile() {
+    return in instanceof StandardInput && Files.isRegularFile(Path.of("/dev/stdin"));
   }
 
   /// Whether `err` is a terminal on which a line can be overwritten.

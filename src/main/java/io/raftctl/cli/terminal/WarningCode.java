@@ -12,6 +12,8 @@ public enum WarningCode implements Named {
   READ_ONLY("`export --env` prints a variable that bash or zsh cannot set"),
   INCOMPLETE("`import` leaves out a part of its input, or does not interpret it"),
   LOST("a lock or a leadership was lost while its command ran"),
+  JOB_FAILED("a job of a queue has failed, and is retried or set aside"),
+  OUTAGE("a request of a lasting worker has failed, and the worker goes on"),
   LATE_NODES("some nodes may not know a change of the tokens yet"),
   RESTORED_TOKENS("a restore has brought back tokens that may have been revoked"),
   SCRIPT("a line of a scenario has failed"),

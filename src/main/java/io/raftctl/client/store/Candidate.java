@@ -38,6 +38,8 @@ public final class Candidate implements AutoCloseable {
   /// Why the last attempt to read or watch the older keys has failed; null if it has not.
   private volatile @Nullable ClusterException unread;
 
+  private volatile boolean expectsDeletion;
+
   /// Creates the key.
   ///
   /// @param value the value of the key, for observers
@@ -181,17 +183,27 @@ public final class Candidate implements AutoCloseable {
   /// Returns the revision of the read.
   private long readKey() {
     StoreClient.Pairs now = store.read(Request.Range.of(KeyRange.key(key())), false);
-    claim.keyRead(now.pairs());
+    if (!expectsDeletion) {
+      claim.keyRead(now.pairs());
+    }
     return now.revision();
   }
 
   /// Ends with the loss, or by a failure such as a compaction.
   private void watchKey() {
     try (WatchFeed feed = store.watch(KeyRange.key(key()), readKey() + 1, false)) {
-      while (!isLost()) {
-        claim.keyChanged(feed.take().events());
+      for (var change = feed.take(); !expectsDeletion; change = feed.take()) {
+        claim.keyChanged(change.events());
+        if (isLost()) {
+          return;
+        }
       }
     }
+  }
+
+  /// The holder is about to delete its key, and to use the lease for another one.
+  void expectDeletion() {
+    expectsDeletion = true;
   }
 
   /// Stops renewing the lease. The key is deleted when the lease ends, as if this process had died.

@@ -19,6 +19,8 @@ final class RenewedLease {
   /// Reaches 0 when a thread finds the lease lost.
   private final CountDownLatch loss = new CountDownLatch(1);
 
+  private volatile boolean isAbandoned;
+
   /// @param opening sends the grant, so that the caller's next request finds the leader at once
   RenewedLease(Duration ttl, StoreClient store, StoreClient opening) {
     this.leases = new Leases(store);
@@ -78,6 +80,11 @@ final class RenewedLease {
     return lost;
   }
 
+  /// Whether the lease exists and is still renewed.
+  boolean isUsable() {
+    return !isAbandoned && !isLost();
+  }
+
   void awaitLoss() throws InterruptedException {
     while (!isLost()) {
       var _ = loss.await(until(timer.certainUntilNanos()).toNanos(), TimeUnit.NANOSECONDS);
@@ -87,6 +94,7 @@ final class RenewedLease {
   /// Stops the renewals, so the lease ends by itself.
   void abandon() {
     renewer.interrupt();
+    isAbandoned = true;
   }
 
   /// Abandons the lease after a failed write of a lock, and returns the error for the caller. The

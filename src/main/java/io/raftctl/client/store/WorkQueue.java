@@ -3,51 +3,73 @@ package io.raftctl.client.store;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterClient;
-import io.raftctl.client.logic.Failover;
+import io.raftctl.client.store.logic.AttemptNote;
+import io.raftctl.client.store.logic.JobAttempt;
 import io.raftctl.client.store.logic.JobClaim;
-import io.raftctl.client.store.logic.JobSearch;
-import io.raftctl.client.store.logic.JobSearch.Order;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One worker's request for a job from a queue. It makes at least one attempt, and waits for a free
-/// job until its deadline.
-public final class WorkQueue {
-  /// A job with its value, and the lock that keeps other workers from it.
-  public record HeldJob(KeyValue pair, Candidate lock) {}
+/// One worker's requests for the jobs of a queue. Each makes at least one attempt, and waits for a
+/// free job until the deadline.
+public final class WorkQueue implements AutoCloseable {
+  /// Workers that compete for the first job try the next ones without another search.
+  private static final int CLAIMS_PER_SEARCH = 8;
 
   private final StoreClient store;
   private final KeyRange keys;
   private final KeyWait wait;
-  private boolean hasHeldJob;
+  private final JobFinder finder;
 
-  /// The revision at which the last search began.
-  private long searched;
+  /// It searches for the leader again after a wait or a failure.
+  private StoreClient series;
+
+  /// The lease of this worker's locks, while one job follows another.
+  private @Nullable RenewedLease lease;
+
+  /// The last lease for notes that is known to exist.
+  private long grantedNoteLease;
+
+  private boolean endsWhenEmpty;
+  private Consumer<ClusterException> outages = _ -> {};
 
   public WorkQueue(StoreClient store, KeyRange keys, Deadline deadline) {
     this.store = store;
+    this.series = store.series();
     this.keys = keys;
     this.wait = new KeyWait(store, keys, deadline);
+    this.finder = new JobFinder(keys);
+  }
+
+  /// From now on, a wait also ends if no job is left, not even one that runs or waits for a retry.
+  public void endWhenEmpty() {
+    endsWhenEmpty = true;
+  }
+
+  /// @param listener gets the first failure of each outage that a wait outlasts
+  public void reportOutagesTo(Consumer<ClusterException> listener) {
+    outages = listener;
   }
 
   /// Deletes the first free job, and returns it. No other client gets the same one. Null if the
   /// time is over, or after [#cancel].
   public @Nullable KeyValue take() throws InterruptedException {
-    return claimNext(Order.BY_KEY, WorkQueue::delete);
+    return claimNext(this::delete);
   }
 
-  /// Locks the next free job, which stays in the queue until [#finish]. Null if the time is over.
+  /// Locks the next free job, which stays in the queue until its attempt ends. Null if the wait is
+  /// over.
   ///
   /// @param ttl the time after which the job is free again if this process is gone
-  public @Nullable HeldJob hold(Duration ttl) throws InterruptedException {
-    return claimNext(Order.RETRIES_IN_TURN, (job, series) -> lock(job, ttl, series));
+  public @Nullable HeldJob hold(Duration ttl, String host) throws InterruptedException {
+    return claimNext(job -> lock(job, ttl, host));
   }
 
   /// Ends the wait without a job. Any thread may call.
@@ -61,99 +83,98 @@ public final class WorkQueue {
 
   /// Whether the last search has skipped a job because of its lock.
   public boolean hasHeldJob() {
-    return hasHeldJob;
+    return finder.hasHeldJob();
   }
 
   /// @param claim returns null if another worker was faster
-  private <T> @Nullable T claimNext(
-      Order order, BiFunction<KeyValue, StoreClient, @Nullable T> claim)
+  private <T> @Nullable T claimNext(Function<JobClaim, @Nullable T> claim)
       throws InterruptedException {
+    boolean isInOutage = false;
     while (!wait.isCancelled()) {
       try {
-        StoreClient series = store.series();
-        KeyValue job = search(order, series);
-        if (job != null) {
-          T claimed = claim.apply(job, series);
+        List<JobClaim> jobs = finder.find(series);
+        isInOutage = false;
+        for (JobClaim job : jobs.subList(0, Math.min(jobs.size(), CLAIMS_PER_SEARCH))) {
+          T claimed = wait.isCancelled() ? null : claim.apply(job);
           if (claimed != null) {
             return claimed;
           }
-        } else if (wait.isOver()) {
-          return null;
-        } else {
-          var _ = wait.awaitChange(searched + 1, _ -> true); // The end of a lock frees a job too.
+        }
+        if (jobs.isEmpty()) {
+          close();
+          if (wait.isOver() || (endsWhenEmpty && !finder.hasHeldJob())) {
+            return null;
+          }
+          // The end of a lock frees a job too.
+          var _ = wait.awaitChange(finder.revision() + 1, _ -> true);
+          series = store.series();
         }
       } catch (ClusterException e) {
         wait.pauseOrGiveUp(e);
+        if (!isInOutage && e.is(ErrorCode.UNAVAILABLE)) {
+          isInOutage = true;
+          outages.accept(e);
+        }
       }
     }
     return null;
   }
 
-  private @Nullable KeyValue search(Order order, StoreClient series) {
-    JobSearch search = new JobSearch(keys, order, JobSearch.FIRST_PAGE_KEYS);
-    searched = 0;
-    for (Request.Range next = search.nextPage(); next != null; next = search.nextPage()) {
-      StoreClient.Pairs page = series.read(next, false);
-      searched = searched == 0 ? page.revision() : searched;
-      search.add(page.pairs(), page.more());
-    }
-    hasHeldJob = search.hasHeldJob();
-    return search.job();
-  }
-
   /// The job with its value; null if it no longer has this revision.
-  private static @Nullable KeyValue read(JobClaim job, StoreClient series) {
+  private @Nullable KeyValue read(JobClaim job) {
     List<KeyValue> found = series.range(Request.Range.of(KeyRange.key(job.key())), false);
-    return found.isEmpty() || !JobClaim.of(found.getFirst()).equals(job) ? null : found.getFirst();
+    return found.isEmpty() || found.getFirst().modRevision() != job.revision()
+        ? null
+        : found.getFirst();
   }
 
   /// A retry gets the reply of the first attempt, so the client knows whether it has won.
-  private static @Nullable KeyValue delete(KeyValue job, StoreClient series) {
-    JobClaim claim = JobClaim.of(job);
-    KeyValue whole = read(claim, series);
+  private @Nullable KeyValue delete(JobClaim job) {
+    KeyValue whole = read(job);
     try {
-      return whole != null && write(claim.delete(), series).succeeded() ? whole : null;
+      return whole != null && write(job.delete(), series).succeeded() ? whole : null;
     } catch (ClusterException e) {
-      throw e.after("taking '%s' of revision %d: ".formatted(job.key(), job.modRevision()));
+      throw e.after("taking '%s' of revision %d: ".formatted(job.key(), job.revision()));
     }
   }
 
-  /// If another worker is faster, the same lease serves for the next free job.
-  private @Nullable HeldJob lock(KeyValue first, Duration ttl, StoreClient series) {
-    RenewedLease lease = new RenewedLease(ttl, store, series);
+  private @Nullable HeldJob lock(JobClaim job, Duration ttl, String host) {
+    if (lease == null || !lease.isUsable()) {
+      lease = new RenewedLease(ttl, store, series);
+      grantedNoteLease = 0; // Somebody may have revoked both.
+    }
+    RenewedLease own = lease;
     try {
-      for (KeyValue job = first; job != null; job = search(Order.RETRIES_IN_TURN, series)) {
-        Result.Txn claimed = write(JobClaim.of(job).hold(lease.id()), series);
-        if (claimed.succeeded()) {
-          KeyValue whole = read(new JobClaim(job.key(), claimed.revision()), series);
-          if (whole == null || lease.isLost()) {
-            break;
-          }
-          return new HeldJob(whole, new Candidate(job.key(), lease, claimed.revision(), store));
-        }
+      JobAttempt attempt = job.attempt(write(job.hold(own.id(), host), series), own.id(), host);
+      if (attempt == null) {
+        return null;
       }
-      lease.revoke();
-      return null;
+      KeyValue whole = read(attempt.claim());
+      if (whole == null || own.isLost()) {
+        own.revoke();
+        return null;
+      }
+      Candidate lock = new Candidate(job.key(), own, attempt.claim().revision(), store);
+      Request.LeaseGrant ofNotes = AttemptNote.lease(keys, Instant.now());
+      return new HeldJob(whole, attempt, lock, series, () -> grant(ofNotes));
     } catch (ClusterException e) {
-      throw lease.abandonAfter(e);
+      throw own.abandonAfter(e);
     }
   }
 
-  /// Deletes a job that has succeeded, unless somebody has changed or claimed it meanwhile. It
-  /// keeps trying for as long as the lock is held.
-  public void finish(HeldJob job) {
-    while (true) {
+  /// Another worker may have granted the lease already.
+  private long grant(Request.LeaseGrant ofNotes) {
+    if (grantedNoteLease != ofNotes.id()) {
       try {
-        var _ = write(JobClaim.of(job.pair()).delete(), store);
-        return;
+        var _ = series.write(ofNotes);
       } catch (ClusterException e) {
-        boolean isTemporary = e.is(ErrorCode.UNAVAILABLE) || e.is(ErrorCode.INDETERMINATE);
-        if (!isTemporary || job.lock().isLost() || !ClusterClient.pause(Failover.PAUSE)) {
-          throw e.after(
-              "the job '%s' has succeeded, but may run again: ".formatted(job.pair().key()));
+        if (!e.is(ErrorCode.NEGATIVE)) {
+          throw e;
         }
       }
+      grantedNoteLease = ofNotes.id();
     }
+    return ofNotes.id();
   }
 
   /// Undoes a [#take].
@@ -163,5 +184,14 @@ public final class WorkQueue {
 
   private static Result.Txn write(Request.Txn request, StoreClient store) {
     return (Result.Txn) store.write(request).result();
+  }
+
+  /// Ends the lease of the locks, unless it was abandoned or lost.
+  @Override
+  public void close() {
+    if (lease != null && lease.isUsable()) {
+      lease.revoke();
+    }
+    lease = null;
   }
 }

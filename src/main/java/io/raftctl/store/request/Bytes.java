@@ -57,6 +57,12 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(longer);
   }
 
+  /// These bytes, followed by others.
+  public Bytes with(Bytes end) {
+    return wrap(
+        ByteBuffer.allocate(length() + end.length()).put(shared()).put(end.shared()).array());
+  }
+
   /// The bytes themselves, which must not be changed.
   public byte[] shared() {
     return bytes;

@@ -20,29 +20,31 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The manual's loop on several workers, while they and the leaders are killed.
+/// Several lasting workers, while they and the leaders are killed.
 @EnabledOnOs(OS.LINUX)
 @EndToEnd
 @Soak
 class QueueEndToEndTest {
-  private static final int JOBS = 1000;
+  private static final int JOBS = 10_000;
   private static final int WORKERS = 6;
-  private static final int JOBS_PER_KILL = 25;
-  private static final int JOBS_PER_FAILOVER = 100;
+  private static final int JOBS_PER_KILL = 250;
+  private static final int JOBS_PER_FAILOVER = 1000;
 
-  /// Each tenth job fails at its first attempt. The file lock shows two runs at the same time.
+  /// Each tenth job fails at its first attempt, and each hundredth always. The file lock shows two
+  /// runs at the same time.
   private static final String WORK =
       """
-      job=$(cat)
+      read -r job
       exec 9>"locks/$job"
       flock -n 9 || echo "$job" >>overlaps
-      sleep 0.1
-      case $job.$RAFTCTL_JOB_ATTEMPT in *0.1) exit 1 ;; esac
+      case $job.$RAFTCTL_JOB_ATTEMPT in *0.1 | *00.*) exit 1 ;; esac
       echo "$job" >>done
       """;
 
-  private static final String LOOP =
-      "while :; do $RAFTCTL get jobs/ --prefix --take --wait 1d -- sh work || sleep 1; done";
+  private static final int FAILING_JOBS = JOBS / 100;
+
+  private static final String WORKER =
+      "exec $RAFTCTL get jobs/ --prefix --take --follow --max-attempts 4 -- sh work";
 
   @TempDir private Path folder;
   private NodeProcesses shell;
@@ -61,7 +63,7 @@ class QueueEndToEndTest {
   }
 
   private Process startWorker() throws IOException {
-    return shell.script(LOOP).inOwnSession().start(folder.resolve("out"), folder.resolve("err"));
+    return shell.script(WORKER).inOwnSession().start(folder.resolve("out"), folder.resolve("err"));
   }
 
   private long done() throws IOException {
@@ -69,7 +71,7 @@ class QueueEndToEndTest {
   }
 
   @Test
-  void allJobsSucceedWhileWorkersAndLeadersAreKilled() throws Exception {
+  void allJobsSucceedOrAreSetAsideWhileWorkersAndLeadersAreKilled() throws Exception {
     List<String> addresses = FreePorts.addresses(3);
     shell = new NodeProcesses(folder, addresses);
     List<Process> nodes = new ArrayList<>();
@@ -81,15 +83,15 @@ class QueueEndToEndTest {
     Files.createDirectory(folder.resolve("locks"));
     shell
         .submit(
-            IntStream.range(0, JOBS)
-                .mapToObj("put jobs/%1$04d %1$d\n"::formatted)
+            IntStream.rangeClosed(1, JOBS)
+                .mapToObj("put jobs/%1$05d %1$d\n"::formatted)
                 .collect(Collectors.joining()))
         .assertExit(0);
     for (int i = 0; i < WORKERS; i++) {
       workers.add(startWorker());
     }
 
-    for (int count = JOBS_PER_KILL; count <= JOBS; count += JOBS_PER_KILL) {
+    for (int count = JOBS_PER_KILL; count < JOBS; count += JOBS_PER_KILL) {
       int wanted = count;
       Await.until(wanted + " jobs have succeeded", () -> done() >= wanted);
       kill(workers.removeFirst());
@@ -104,6 +106,10 @@ class QueueEndToEndTest {
     Await.until(
         "the queue is empty",
         () -> shell.run("du", "jobs/", "-o", "json").out().contains("\"count\":0"));
+    assertThat(done()).isEqualTo(JOBS - FAILING_JOBS);
+    assertThat(shell.run("keys", "failed/jobs/").out().lines())
+        .hasSize(FAILING_JOBS)
+        .allMatch(key -> key.endsWith("00"));
     assertThat(folder.resolve("overlaps")).doesNotExist();
   }
 }

@@ -7,12 +7,14 @@ import io.raftctl.cli.Shell.Run;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.request.Bytes;
+import io.raftctl.system.HostName;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -65,6 +67,15 @@ class QueueTest {
     return Files.readAllLines(folder.resolve(file));
   }
 
+  /// The lock of a job that waits for a retry comes after the job's note.
+  private static String waitingLock(String job) {
+    return run("keys " + job + "/").out().lines().toList().getLast();
+  }
+
+  private static void endWait(String job) {
+    run("del " + waitingLock(job));
+  }
+
   @Test
   void jobThatSucceedsIsDeletedWithItsLock() throws IOException {
     run("put a/1 resize");
@@ -88,12 +99,94 @@ class QueueTest {
     assertThat(work("b/ --ttl 1h", script).code()).isEqualTo(7);
     assertThat(work("b/", script).code()).isZero();
     assertThat(work("b/", script).err()).contains("wait for a retry");
-    run("lease revoke " + run("get b/1/ --prefix -o json").json().getString("lease"));
+    endWait("b/1");
     assertThat(work("b/ --ttl 2s", script).code()).isEqualTo(7);
     assertThat(work("b/ --wait 1m", script).code()).isEqualTo(7);
 
     assertThat(lines("b")).containsExactly("fails 1", "works 1", "fails 2", "fails 3");
     assertThat(lines("b.fences").stream().map(Long::valueOf)).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void onlyRunsCountAsAttemptsAndAPutMakesANewJob() throws IOException {
+    String script = "echo $RAFTCTL_JOB_ATTEMPT >>i; exit 1";
+    for (int put = 0; put < 6; put++) {
+      run("put i/1 x");
+    }
+    work("i/", script);
+    endWait("i/1");
+    assertThat(
+            store.run(GetCommand::new, "i/", "--prefix", "--take", "--", "no-such-program").code())
+        .isEqualTo(127);
+    endWait("i/1");
+    work("i/", script);
+    endWait("i/1");
+    run("put i/1 y");
+    work("i/", script);
+
+    assertThat(lines("i")).containsExactly("1", "2", "1");
+  }
+
+  @Test
+  void failedJobWaitsLongerEachTimeAndThenHasItsPlaceAgain() throws IOException {
+    run("put j/1 urgent");
+    run("put j/2 other");
+    List<Long> waits = new ArrayList<>();
+    for (int attempt = 0; attempt < 3; attempt++) {
+      work("j/ --backoff 100s", "echo $(cat) >>j; exit 3");
+      waits.add(run("ttl " + waitingLock("j/1") + " -o json").json().getLong("ttlSeconds"));
+      assertThat(run("get j/1/ --prefix").out()).contains("waiting for a retry", "exitCode\\\":3");
+      endWait("j/1");
+    }
+
+    assertThat(waits).containsExactly(100L, 200L, 400L);
+    assertThat(lines("j")).containsExactly("urgent", "urgent", "urgent");
+  }
+
+  @Test
+  void lastingWorkerRunsAllJobsAndSetsAsideThoseThatKeepFailing() throws IOException {
+    store.shell.run("put", "k/1", "");
+    run("put k/2 works");
+
+    var end =
+        work(
+            "k/ --until-empty --max-attempts 2",
+            "echo $RAFTCTL_JOB_KEY >>k; [ -n \"$(cat)\" ] || exit 9");
+
+    assertThat(end.code()).isZero();
+    assertThat(end.err()).hasLineCount(2).contains("exit code 9", "moved to 'failed/k/1'");
+    assertThat(lines("k")).containsExactly("k/1", "k/2", "k/1");
+    assertThat(run("keys k/").out()).isEmpty();
+    assertThat(run("get failed/k/ --prefix").out()).isEqualTo("failed/k/1 \"\"\n");
+    assertThat(run("get failed/reasons/k/1").json())
+        .containsEntry("attempts", 2)
+        .containsEntry("exitCode", 9)
+        .containsEntry("host", HostName.ofThisMachine());
+  }
+
+  @Test
+  void attemptOfAWorkerThatIsGoneCounts() {
+    run("put l/1 l");
+    var worker = startWaiting("l/", "l");
+    Await.until("the attempt is noted", () -> run("keys l/").out().contains(".attempts"));
+    assertThat(run("get l/ --prefix").out()).contains("running on " + HostName.ofThisMachine());
+    endWait("l/1");
+    assertThat(worker.join().code()).isEqualTo(123);
+
+    var end = work("l/ --until-empty --max-attempts 1 --dead-letter dead/", "touch l.again");
+
+    assertThat(end.code()).isZero();
+    assertThat(folder.resolve("l.again")).doesNotExist();
+    assertThat(run("get dead/reasons/l/1").json()).containsEntry("exitCode", null);
+  }
+
+  @Test
+  void lastingWorkerEndsIfItsCommandCannotBeRun() {
+    run("put m/1 m");
+    String line = "m/ --prefix --take --follow --max-attempts 1 -- no-such-program";
+
+    assertThat(store.run(GetCommand::new, line.split(" ")).code()).isEqualTo(127);
+    assertThat(run("get m/1").out()).isEqualTo("m\n");
   }
 
   @Test
@@ -162,6 +255,10 @@ class QueueTest {
         "h/ --prefix -- true",
         "h/1 --take -- true",
         "h/ --prefix --take --ttl 5s",
+        "h/ --prefix --take --follow",
+        "h/ --prefix --take --follow --wait 1s -- true",
+        "h/ --prefix --take --dead-letter d/ -- true",
+        "fail --prefix --take --max-attempts 2 -- true",
         "h/ h/2"
       })
   void commandAndItsOptionsNeedAQueue(String arguments) {

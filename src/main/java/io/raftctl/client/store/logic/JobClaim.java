@@ -4,42 +4,87 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A worker's claim to one revision of a job. Each request changes the job, and only if it still
 /// has that revision. So at most one claim succeeds, and none affects a later job of the same name.
-public record JobClaim(Bytes key, long revision) {
+///
+/// @param note the key of the job's [AttemptNote], if a search has seen one
+public record JobClaim(Bytes key, long revision, @Nullable Bytes note) {
   public static JobClaim of(KeyValue job) {
-    return new JobClaim(job.key(), job.modRevision());
+    return new JobClaim(job.key(), job.modRevision(), null);
   }
 
   public Request.Txn delete() {
-    return ifUnchanged(List.of(new Request.DeleteRange(KeyRange.key(key), false)));
+    // A user who takes a single key may have the permission for no other one.
+    return ifUnchanged(note == null ? deletion().subList(0, 1) : deletion(), List.of());
+  }
+
+  /// The deletions of the job and of its notes.
+  List<Request.Operation> deletion() {
+    return List.of(
+        new Request.DeleteRange(KeyRange.key(key), false),
+        new Request.DeleteRange(AttemptNote.keys(key), false));
   }
 
   /// Takes the lock that has the job's name, which a [JobSearch] must have found free. It also puts
-  /// the job again, so the job's version counts the attempts, and its revision is the lock's fence.
-  public Request.Txn hold(long lease) {
-    return ifUnchanged(
-        List.of(
-            new Request.Put(key, Bytes.EMPTY, 0, false, true, true),
-            new Request.Put(LockClaim.key(key, lease), Bytes.EMPTY, lease, false, false, false)));
+  /// the job again, so the job's revision is the lock's fence. A note that counts is put again too.
+  public Request.Txn hold(long lease, String host) {
+    List<Request.Operation> operations = new ArrayList<>();
+    operations.add(Request.Range.of(AttemptNote.keys(key)));
+    operations.add(putAgain(key));
+    operations.add(lock(lease, "running on " + host));
+    if (note != null) {
+      Request.Compare counts = compare(note, Request.Relation.GREATER, revision - 1);
+      operations.add(new Request.Txn(List.of(counts), List.of(putAgain(note)), List.of()));
+    }
+    return ifUnchanged(operations, List.of());
+  }
+
+  /// The attempt that begins with the result of [#hold]; null if another worker was faster.
+  public @Nullable JobAttempt attempt(Result.Txn held, long lease, String host) {
+    if (!held.succeeded()) {
+      return null;
+    }
+    List<KeyValue> notes = ((Result.Range) held.results().getFirst()).pairs();
+    AttemptNote last =
+        notes.stream()
+            .filter(it -> it.modRevision() >= revision)
+            .findFirst()
+            .map(AttemptNote::of)
+            .orElse(AttemptNote.NONE);
+    return new JobAttempt(
+        new JobClaim(key, held.revision(), null),
+        lease,
+        host,
+        last,
+        notes.stream().map(KeyValue::key).toList());
+  }
+
+  Request.Put lock(long lease, String state) {
+    return new Request.Put(LockClaim.key(key, lease), Bytes.of(state), lease, false, false, false);
+  }
+
+  private static Request.Put putAgain(Bytes existing) {
+    return new Request.Put(existing, Bytes.EMPTY, 0, false, true, true);
   }
 
   /// Undoes the deletion of a job, unless a newer one has its name.
   public static Request.Txn putBack(KeyValue job) {
     var put = new Request.Put(job.key(), job.value(), job.lease(), false, false, false);
-    return new JobClaim(job.key(), 0).ifUnchanged(List.of(put));
+    return new JobClaim(job.key(), 0, null).ifUnchanged(List.of(put), List.of());
   }
 
-  private Request.Txn ifUnchanged(List<Request.Operation> operations) {
-    var isUnchanged =
-        new Request.Compare(
-            KeyRange.key(key),
-            Request.Target.MOD_REVISION,
-            Request.Relation.EQUAL,
-            revision,
-            Bytes.EMPTY);
-    return new Request.Txn(List.of(isUnchanged), operations, List.of());
+  Request.Txn ifUnchanged(List<Request.Operation> then, List<Request.Operation> otherwise) {
+    return new Request.Txn(
+        List.of(compare(key, Request.Relation.EQUAL, revision)), then, otherwise);
+  }
+
+  private static Request.Compare compare(Bytes key, Request.Relation relation, long revision) {
+    return new Request.Compare(
+        KeyRange.key(key), Request.Target.MOD_REVISION, relation, revision, Bytes.EMPTY);
   }
 }

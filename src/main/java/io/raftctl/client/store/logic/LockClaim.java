@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -42,9 +41,7 @@ public record LockClaim(Bytes name, long lease, long fence, LeaseTimer timer) {
   }
 
   public static Bytes key(Bytes name, long lease) {
-    byte[] end = Bytes.of("/" + Long.toHexString(lease)).shared();
-    return Bytes.wrap(
-        ByteBuffer.allocate(name.length() + end.length).put(name.shared()).put(end).array());
+    return name.with(Bytes.of("/" + Long.toHexString(lease)));
   }
 
   /// The name of the lock or the election that a key belongs to; null for any other key.

@@ -1,5 +1,7 @@
 package io.raftctl.lab.simulation.client;
 
+import io.raftctl.client.store.logic.AttemptNote;
+import io.raftctl.client.store.logic.JobAttempt;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
@@ -14,8 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/// A queue of jobs with [SimulatedWorker]s. It checks that each job succeeds at least once, and
-/// that no two workers run a job at the same time.
+/// A queue of jobs with [SimulatedWorker]s. It checks that each job succeeds at least once or is
+/// set aside, that only real attempts count, and that no two workers run a job at the same time.
 final class SimulatedQueue {
   static final String PREFIX = "jobs/";
   static final KeyRange KEYS = KeyRange.prefix(Bytes.of(PREFIX));
@@ -28,7 +30,7 @@ final class SimulatedQueue {
   /// A long run would otherwise spend most of its steps on the queue.
   private static final int BATCHES_MAX = 3;
 
-  private record Run(SimulatedHolder holder, long fence) {}
+  private record Run(SimulatedHolder holder, long fence, int count) {}
 
   private final StoreClients clients;
   private final World world;
@@ -61,8 +63,16 @@ final class SimulatedQueue {
   }
 
   /// A worker starts the command of a job.
-  void started(Bytes job, SimulatedHolder holder, long fence) {
+  void started(Bytes job, SimulatedHolder holder, JobAttempt attempt) {
     Run before = lastRuns.get(job);
+    long fence = attempt.claim().revision();
+    int count = before == null ? 1 : before.count + 1;
+    Violation.unless(
+        attempt.number() <= count,
+        "queue: run %d of %s is its attempt %d",
+        count,
+        job,
+        attempt.number());
     if (before != null) {
       world.coverage().reach(Mark.JOB_RETRIED);
       // A lease may end early if a clock jumps. Fencing tokens protect a service then.
@@ -73,7 +83,17 @@ final class SimulatedQueue {
           before.fence,
           fence);
     }
-    lastRuns.put(job, new Run(holder, fence));
+    lastRuns.put(job, new Run(holder, fence, count));
+  }
+
+  /// A worker is about to set the job aside.
+  void exhausted(Bytes job, AttemptNote reason) {
+    Run last = lastRuns.get(job);
+    Violation.unless(
+        last != null && SimulatedWorker.RETRIES.isLast(last.count),
+        "queue: %s is set aside too early, with %s",
+        job,
+        reason);
   }
 
   void succeeded(Bytes job) {
@@ -96,7 +116,12 @@ final class SimulatedQueue {
 
   /// Call this once no job is waiting.
   void checkAllSucceeded() {
-    List<Bytes> lost = acknowledged.stream().filter(job -> !succeeded.contains(job)).toList();
+    var model = clients.history().model();
+    List<Bytes> lost =
+        acknowledged.stream()
+            .filter(job -> !succeeded.contains(job))
+            .filter(job -> model.get(SimulatedWorker.RETRIES.deadLetter().with(job)) == null)
+            .toList();
     Violation.unless(lost.isEmpty(), "queue: %s never succeeded, but are gone", lost);
   }
 }

@@ -1,18 +1,27 @@
 package io.raftctl.lab.simulation.client;
 
+import io.raftctl.client.store.logic.AttemptNote;
+import io.raftctl.client.store.logic.JobAttempt;
 import io.raftctl.client.store.logic.JobClaim;
 import io.raftctl.client.store.logic.JobSearch;
+import io.raftctl.client.store.logic.RetryPolicy;
 import io.raftctl.store.request.Bytes;
-import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /// A shell loop around `raftctl get --take -- CMD`, with a new process for each job. The production
-/// [JobSearch] and [JobClaim] decide.
+/// [JobSearch], [JobClaim], [JobAttempt] and [RetryPolicy] decide.
 final class SimulatedWorker {
+  static final RetryPolicy RETRIES =
+      new RetryPolicy(Duration.ofSeconds(2), 1, 2, Bytes.of("failed/"));
+
+  private static final String HOST = "worker";
   private static final int PROCESSES_MAX = 4;
   private static final Duration PAUSE = Duration.ofMillis(300);
 
@@ -77,7 +86,7 @@ final class SimulatedWorker {
       }
       awaitEnd();
       // Pages of one key show a job without its lock.
-      read(new JobSearch(SimulatedQueue.KEYS, JobSearch.Order.RETRIES_IN_TURN, 1));
+      read(new JobSearch(SimulatedQueue.KEYS, 1));
     }
 
     private Duration jobTimeMax() {
@@ -95,7 +104,7 @@ final class SimulatedWorker {
 
     private void read(JobSearch search) {
       Request.Range next = search.nextPage();
-      KeyValue job = search.job();
+      JobClaim job = search.jobs().stream().findFirst().orElse(null);
       if (holder.isOver() || (next == null && job == null)) {
         holder.close(false);
       } else if (next != null) {
@@ -111,34 +120,66 @@ final class SimulatedWorker {
       }
     }
 
-    private void claim(KeyValue job) {
-      clients.submit(
-          process,
-          JobClaim.of(job).hold(holder.lease()),
+    private void claim(JobClaim job) {
+      submit(
+          job.hold(holder.lease(), HOST),
           result -> {
-            if (!((Result.Txn) result).succeeded()) {
+            JobAttempt attempt = job.attempt((Result.Txn) result, holder.lease(), HOST);
+            if (attempt == null) {
               holder.close(true);
+            } else if (RETRIES.isLast(attempt.last().attempts())) {
+              setAside(attempt, attempt.last());
             } else if (!holder.isOver()) {
-              run(job.key(), result.revision());
+              run(attempt);
             }
-          },
-          () -> holder.close(false));
+          });
     }
 
-    private void run(Bytes job, long fence) {
-      queue.started(job, holder, fence);
-      holder.hold(holder.claim(job, fence));
+    private void run(JobAttempt attempt) {
+      Bytes job = attempt.claim().key();
+      queue.started(job, holder, attempt);
+      holder.hold(holder.claim(job, attempt.claim().revision()));
+      withNoteLease(lease -> clients.submit(process, attempt.started(lease), _ -> {}));
       holder.after(
           within(jobTimeMax()),
           () -> {
-            if (!isReliable && random.nextInt(3) == 0) {
-              holder.close(false); // The command has failed.
-            } else {
+            if (isReliable || random.nextInt(3) > 0) {
               queue.succeeded(job);
-              Runnable end = () -> holder.close(true);
-              clients.submit(process, new JobClaim(job, fence).delete(), _ -> end.run(), end);
+              end(attempt.succeeded());
+            } else if (RETRIES.isLast(attempt.number())) {
+              setAside(attempt, attempt.note(1L));
+            } else {
+              retry(attempt);
             }
           });
+    }
+
+    private void retry(JobAttempt attempt) {
+      long seconds = RETRIES.waitAfter(attempt.number()).toSeconds();
+      var wait = new Request.LeaseGrant(clients.world().nextSession(), seconds);
+      submit(wait, _ -> withNoteLease(lease -> end(attempt.failed(1, wait.id(), lease))));
+    }
+
+    /// The value of each job is its key.
+    private void setAside(JobAttempt attempt, AttemptNote reason) {
+      queue.exhausted(attempt.claim().key(), reason);
+      end(attempt.setAside(attempt.claim().key(), reason, RETRIES.deadLetter()));
+    }
+
+    /// The grant fails if the lease exists.
+    private void withNoteLease(LongConsumer next) {
+      Request.LeaseGrant lease = AttemptNote.lease(SimulatedQueue.KEYS, Instant.EPOCH);
+      Runnable granted = () -> next.accept(lease.id());
+      clients.submit(process, lease, _ -> granted.run(), granted);
+    }
+
+    private void end(Request.Txn request) {
+      holder.close(false); // It no longer relies on its lock.
+      clients.submit(process, request, _ -> holder.close(true));
+    }
+
+    private void submit(Request request, Consumer<Result> done) {
+      clients.submit(process, request, done, () -> holder.close(false));
     }
   }
 }

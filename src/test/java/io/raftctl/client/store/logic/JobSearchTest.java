@@ -2,12 +2,10 @@ package io.raftctl.client.store.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.client.store.logic.JobSearch.Order;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -27,8 +25,8 @@ class JobSearchTest {
   }
 
   /// The key of the job; empty if none is free.
-  private String next(Order order) {
-    JobSearch search = new JobSearch(KeyRange.prefix(Bytes.of("q/")), order, 1);
+  private String next() {
+    JobSearch search = new JobSearch(KeyRange.prefix(Bytes.of("q/")), 1);
     for (Request.Range page = search.nextPage(); page != null; page = search.nextPage()) {
       KeyRange keys = page.keys();
       List<KeyValue> rest = store.values().stream().filter(it -> keys.contains(it.key())).toList();
@@ -36,24 +34,23 @@ class JobSearchTest {
       search.add(rest.subList(0, count), count < rest.size());
       keysRead += count;
     }
-    return search.job() == null ? "" : search.job().key().text();
+    return search.jobs().isEmpty() ? "" : search.jobs().getFirst().key().text();
   }
 
   @Test
   void newJobsAreTakenInTheOrderOfTheirKeys() {
     add("q/2", "q/1");
 
-    assertThat(next(Order.BY_KEY)).isEqualTo("q/1");
-    assertThat(next(Order.RETRIES_IN_TURN)).isEqualTo("q/1");
+    assertThat(next()).isEqualTo("q/1");
   }
 
   @Test
   void keyOfALockIsNoJobButAKeyWithALeaseIs() {
     put("q/1f", 0x1f);
-    assertThat(next(Order.BY_KEY)).isEmpty();
+    assertThat(next()).isEmpty();
 
     put("q/2f", 0x1f);
-    assertThat(next(Order.BY_KEY)).isEqualTo("q/2f");
+    assertThat(next()).isEqualTo("q/2f");
   }
 
   @Test
@@ -61,35 +58,31 @@ class JobSearchTest {
     add("q/a", "q/a-1", "q/a-2", "q/a-3");
     put("q/a/1f", 0x1f);
 
-    assertThat(next(Order.BY_KEY)).isEqualTo("q/a-1");
+    assertThat(next()).isEqualTo("q/a-1");
   }
 
   @Test
-  void failingJobsTakeTurnsWithAllOthers() {
-    add("q/1-fails", "q/2-fails", "q/3", "q/4");
-    List<String> runs = new ArrayList<>();
-    for (int run = 0; run < 8; run++) {
-      String job = next(Order.RETRIES_IN_TURN);
-      runs.add(job.substring(2, 3));
-      add(job); // The claim.
-      if (!job.endsWith("fails")) {
-        store.remove(Bytes.of(job));
-      }
-      if (run == 2) {
-        add("q/5");
-      }
-    }
+  void jobThatWasTriedKeepsItsPlace() {
+    add("q/1", "q/2", "q/1");
+    put("q/1/.attempts/1f", 0x1f);
 
-    assertThat(runs).containsExactly("1", "2", "3", "4", "1", "2", "5", "1");
+    assertThat(next()).isEqualTo("q/1");
+  }
+
+  @Test
+  void noteOfADeletedJobIsNoJob() {
+    put("q/1/.attempts/1f", 0x1f);
+
+    assertThat(next()).isEmpty();
   }
 
   @Test
   void searchReadsOnlyTheStartOfALongQueue() {
     for (int job = 1000; job < 2000; job++) {
-      add("q/" + job);
+      add("q/" + job, "q/" + job); // As after an attempt.
     }
 
-    assertThat(next(Order.RETRIES_IN_TURN)).isEqualTo("q/1000");
+    assertThat(next()).isEqualTo("q/1000");
     assertThat(keysRead).isEqualTo(3);
   }
 }
