@@ -6,7 +6,7 @@ import java.util.List;
 
 /// Columns that line up.
 public final class Table {
-  private static final String GAP = "  ";
+  private static final int GAP = 2;
 
   private final List<String[]> rows = new ArrayList<>();
   private final int[] widths;
@@ -26,15 +26,30 @@ public final class Table {
     rows.add(cells);
   }
 
+  /// Whether the table fits into lines of this length, perhaps with narrow gaps.
+  public boolean fits(int columns) {
+    return width(1) <= columns;
+  }
+
+  private int width(int gap) {
+    return Arrays.stream(widths).sum() + gap * (widths.length - 1);
+  }
+
   /// The rows, with a line feed between two of them.
   @Override
   public String toString() {
+    return toString(Integer.MAX_VALUE);
+  }
+
+  /// The same with narrow gaps if the lines would otherwise be longer than `columns`.
+  public String toString(int columns) {
+    int gap = width(GAP) <= columns ? GAP : 1;
     List<String> lines = new ArrayList<>();
     for (String[] cells : rows) {
       StringBuilder line = new StringBuilder();
       for (int i = 0; i < cells.length; i++) {
         line.append(cells[i]);
-        line.append(" ".repeat(widths[i] - cells[i].length())).append(GAP);
+        line.append(" ".repeat(widths[i] - cells[i].length() + gap));
       }
       lines.add(line.toString().stripTrailing());
     }

@@ -27,6 +27,11 @@ final class Help {
         raftctl status
       """;
 
+  private static final int WIDTH = 100;
+
+  /// The least that picocli accepts.
+  private static final int WIDTH_MIN = 55;
+
   private Help() {}
 
   /// All commands, in the order of the help.
@@ -38,14 +43,26 @@ final class Help {
     return root;
   }
 
-  /// The overview.
-  static void print(PrintStream out) {
+  /// The first screen, for a call without arguments.
+  static void printStart(PrintStream out) {
+    printMainCommands(out);
+    out.println();
+    out.println("'raftctl help' lists all commands, and 'raftctl learn' teaches Raft.");
+    out.flush();
+  }
+
+  private static void printMainCommands(PrintStream out) {
     out.println("raftctl runs, inspects and tests durable Raft clusters.");
     out.println();
     out.println("Usage: raftctl COMMAND [OPTION...]");
     print("Start here", FIRST_COMMANDS, out);
     out.println();
     out.print(FIRST_SESSION);
+  }
+
+  /// The overview of all commands.
+  static void print(PrintStream out) {
+    printMainCommands(out);
     for (Subcommands.Group group : Subcommands.GROUPS) {
       List<String> others = new ArrayList<>(group.names());
       others.removeAll(FIRST_COMMANDS);
@@ -80,10 +97,20 @@ final class Help {
     sections.remove(UsageMessageSpec.SECTION_KEY_DESCRIPTION);
     sections.addFirst(UsageMessageSpec.SECTION_KEY_DESCRIPTION);
     command.setHelpSectionKeys(sections);
-    command.setUsageHelpWidth(100);
+    int width = Math.clamp(console.columns(), WIDTH_MIN, WIDTH);
+    if (width < WIDTH) {
+      spec.usageMessage().footer(joinedLines(spec.usageMessage().footer()));
+    }
+    command.setUsageHelpWidth(width);
     command.setUsageHelpLongOptionsMaxWidth(24);
     console.out().print(console.wording().of(command.getUsageMessage(Ansi.OFF)));
     console.out().flush();
+  }
+
+  /// Joins the lines of each paragraph, which are broken for the whole width. Examples and tables
+  /// are indented, and stay as they are.
+  private static String[] joinedLines(String[] lines) {
+    return String.join("\n", lines).replaceAll("(?m)^(\\S.{59,})\n(?=\\S)", "$1 ").split("\n", -1);
   }
 
   /// The first sentence of a command's description.

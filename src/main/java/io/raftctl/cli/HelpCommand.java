@@ -5,6 +5,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.learn.Glossary;
+import io.raftctl.lab.script.Nearest;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ final class HelpCommand extends Subcommand {
     List<Glossary.Word> words =
         name.equals("glossary") ? Glossary.all() : Stream.ofNullable(Glossary.find(name)).toList();
     if (command == null && words.isEmpty()) {
-      return Raftctl.unknown(name, report);
+      return printSynonym(name, report);
     }
     if (command != null) {
       Help.print(new CommandLine(command.spec(name)), report.console());
@@ -47,6 +48,16 @@ final class HelpCommand extends Subcommand {
     }
     StoryText text = new StoryText(report.console().out());
     words.forEach(word -> text.item("%-15s  ".formatted(word.name()), word.meaning()));
+    return ExitCode.DONE;
+  }
+
+  private static ExitCode printSynonym(String topic, Report report) {
+    String name = Nearest.synonym(topic).orElse(null);
+    if (name == null) {
+      return Raftctl.unknown(topic, report);
+    }
+    report.console().out().printf("The command for '%s' is '%s'.%n%n", topic, name);
+    Help.print(new CommandLine(Subcommands.spec(name)), report.console());
     return ExitCode.DONE;
   }
 }

@@ -65,7 +65,7 @@ public final class Raftctl {
   public ExitCode run(List<String> written) {
     List<String> arguments = withCommandFirst(written);
     if (arguments.isEmpty()) {
-      Help.print(console.err());
+      Help.printStart(console.err());
       return ExitCode.USAGE;
     }
     String name =

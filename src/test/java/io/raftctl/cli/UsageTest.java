@@ -34,6 +34,9 @@ class UsageTest {
         "stauts                | unknown command 'stauts'; did you mean 'status'?",
         "frobnicate            | unknown command 'frobnicate'; see 'raftctl help'",
         "help stauts           | unknown command 'stauts'; did you mean 'status'?",
+        "GET k                 | unknown command 'GET'; did you mean 'get'?",
+        "?                     | unknown command '?'; did you mean 'help'?",
+        "server                | unknown command 'server'; did you mean 'node'?",
         "set k v               | unknown command 'set'; did you mean 'put'?",
         "restart leader        | unknown command 'restart'; it works at the prompt of a local"
             + " cluster, which 'raftctl local-cluster attach' opens",

@@ -48,6 +48,9 @@ public final class StatusCommand extends Subcommand {
           "blocked",
           "reachable");
 
+  /// Those that a narrow terminal does without, in this order.
+  private static final List<String> OPTIONAL_COLUMNS = List.of("lastIndex", "appliedIndex", "term");
+
   private final OptionSpec watch = syntax.flag("--watch", "Refresh until Ctrl-C.");
   private final OptionSpec interval =
       syntax.duration("--interval", "Time between two refreshes (default: 1s).");
@@ -120,7 +123,7 @@ public final class StatusCommand extends Subcommand {
     }
     String leader = status.leader() == null ? "no leader" : "leader " + status.leader();
     report.line("cluster " + status.cluster() + ", " + leader + ", term " + status.term());
-    report.line(table(status, health).toString());
+    report.line(fittingTable(status, health, report.console().columns()));
     if (health != null) {
       report.line(
           health.quorum().summary()
@@ -154,13 +157,25 @@ public final class StatusCommand extends Subcommand {
         .collect(Collectors.joining(", "));
   }
 
-  private static Table table(ClusterStatus status, @Nullable ClusterHealth health) {
+  private static String fittingTable(
+      ClusterStatus status, @Nullable ClusterHealth health, int width) {
+    List<String> fields = new ArrayList<>(COLUMNS);
+    for (String optional : OPTIONAL_COLUMNS) {
+      if (!table(status, health, fields).fits(width)) {
+        fields.remove(optional);
+      }
+    }
+    return table(status, health, fields).toString(width);
+  }
+
+  private static Table table(
+      ClusterStatus status, @Nullable ClusterHealth health, List<String> fields) {
     Stream<String> more = health == null ? Stream.empty() : Stream.of("VERSION", "DATA", "FREE");
     Table table =
-        new Table(Stream.concat(COLUMNS.stream().map(StatusCommand::heading), more).toArray());
+        new Table(Stream.concat(fields.stream().map(StatusCommand::heading), more).toArray());
     for (ClusterStatus.Row node : status.nodes()) {
       JsonObject json = node.json();
-      List<String> cells = new ArrayList<>(COLUMNS.stream().map(it -> cell(json.get(it))).toList());
+      List<String> cells = new ArrayList<>(fields.stream().map(it -> cell(json.get(it))).toList());
       if (health != null) {
         cells.addAll(
             health

@@ -75,8 +75,10 @@ public final class GetCommand extends Subcommand {
     Print the value of a key.
 
     Exit code 1: the key does not exist, or the revision was compacted.
-    CMD stands after --, and reads the job from standard input. For one job, get exits with
-    its code.
+
+    With --prefix --take and CMD, get is a worker for a queue of jobs (docs/use/queue.md).
+    CMD stands after --, and reads the job from standard input. After a single job, get
+    exits with its code.
 
     Examples:
       value=$(raftctl get greeting) || echo 'no greeting'

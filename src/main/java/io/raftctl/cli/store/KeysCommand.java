@@ -10,6 +10,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.ExactReply;
 import io.raftctl.cli.terminal.NegativeCode;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.WarningCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.StoreClient;
@@ -67,6 +68,13 @@ public final class KeysCommand extends Subcommand {
       reply.lines().forEach(report::line);
     } else {
       exact.forEach(key -> report.line(CommandText.quote(key)));
+    }
+    if (reply.isEmpty() && start != null && start.endsWith("*")) {
+      String meant = ("raftctl keys " + start.replaceFirst("\\*+$", "")).strip();
+      report.warn(
+          WarningCode.AMBIGUOUS,
+          "no key starts with '%s', which is taken as a prefix, not as a pattern; try '%s'"
+              .formatted(start, report.console().wording().of(meant)));
     }
     return ExitCode.DONE;
   }

@@ -108,6 +108,10 @@ public final class WatchCommand extends Subcommand {
           handle(step, words, report);
         }
       }
+    } catch (ClusterException e) {
+      if (!Thread.currentThread().isInterrupted()) { // Ctrl-C is its usual end at a prompt.
+        throw e;
+      }
     }
     return ExitCode.DONE;
   }

@@ -35,7 +35,7 @@ final class WorkerOptions {
         new ChildCommand(
             syntax, 1, "With --prefix --take: run a job; delete it only if CMD succeeds.");
     follow = syntax.flag("--follow", "Keep running jobs, across failures and outages.");
-    untilEmpty = syntax.flag("--until-empty", "The same, but end once no job is left.");
+    untilEmpty = syntax.flag("--until-empty", "Keep running jobs until none is left.");
     backoff =
         syntax.duration(
             "--backoff",

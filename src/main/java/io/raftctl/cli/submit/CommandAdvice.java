@@ -113,20 +113,21 @@ final class CommandAdvice {
   }
 
   /// Says what became of a command that the store has not understood.
-  static String notUnderstood(String command, long index) {
+  static String notUnderstood(String command, long index, String reason) {
     String[] words = command.strip().split("\\s+", 2);
     String lower = words[0].toLowerCase(Locale.ROOT);
     String verb = SYNONYMS.getOrDefault(lower, lower);
     String ignored =
-        "the store did not understand the command at index " + index + ", so no key has changed";
+        "the command is in the log at index %d, but the store does not understand it"
+            .formatted(index);
     if (!VERBS.contains(verb)) {
-      return ignored + "; to store a value, submit 'put KEY VALUE'";
+      return ignored + "; it knows 'put KEY VALUE', get, del, cas, incr and keys";
     }
     if (!verb.equals(words[0])) {
       return ignored + "; did you mean '" + verb + (words.length > 1 ? " " + words[1] : "") + "'?";
     }
     return verb.equals("incr") && command.contains(" --ttl")
         ? ignored + "; --ttl needs a whole N and a time such as 30s"
-        : ignored;
+        : ignored + "; " + reason;
   }
 }

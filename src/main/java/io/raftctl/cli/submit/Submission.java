@@ -16,18 +16,23 @@ import io.raftctl.store.request.Bytes;
 ///
 /// A negative reply is printed to standard output like any other; only the exit code differs.
 public final class Submission {
+  private static final String NOT_UNDERSTOOD = "not understood: ";
+
   private Submission() {}
 
   public static ExitCode submit(ClusterClient cluster, String command, Report report) {
     Done done = cluster.submit(command).orThrow();
     Bytes reply = ExactReply.of(command.getBytes(UTF_8), done.reply(), cluster);
+    boolean isIgnored = !done.ok() && done.reply().startsWith(NOT_UNDERSTOOD);
     if (report.json()) {
       report.line(json(done, reply));
-    } else {
+    } else if (!isIgnored || !report.console().printsToTerminal()) { // A person needs one message.
       ExactReply.print(reply, report);
     }
-    if (!report.json() && !done.ok() && done.reply().startsWith("not understood: ")) {
-      report.warn(WarningCode.NOT_UNDERSTOOD, CommandAdvice.notUnderstood(command, done.index()));
+    if (!report.json() && isIgnored) {
+      String reason = done.reply().substring(NOT_UNDERSTOOD.length());
+      report.warn(
+          WarningCode.NOT_UNDERSTOOD, CommandAdvice.notUnderstood(command, done.index(), reason));
     }
     return done.ok() ? ExitCode.DONE : ExitCode.NEGATIVE;
   }

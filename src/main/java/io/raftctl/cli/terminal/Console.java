@@ -125,6 +125,12 @@ public record Console(
     return isOfProcess && Terminals.isOutput();
   }
 
+  /// The longest line that fits `out`. Pipes and files have no limit.
+  public int columns() {
+    int columns = printsToTerminal() ? Terminals.outputColumns() : 0;
+    return columns > 0 ? columns : Integer.MAX_VALUE;
+  }
+
   /// Whether a person sees `err`, even if the data go through pipes.
   public boolean isAttended() {
     return err instanceof StandardError

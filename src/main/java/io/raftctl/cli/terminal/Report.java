@@ -53,7 +53,7 @@ public final class Report {
   }
 
   public void print(Table table, JsonObject object) {
-    print(table.toString(), object);
+    print(table.toString(console.columns()), object);
   }
 
   /// Reports the failure of an action that sends requests of its own, such as `torture`. Its user

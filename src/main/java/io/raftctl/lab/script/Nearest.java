@@ -1,7 +1,10 @@
 package io.raftctl.lab.script;
 
+import static java.util.Map.entry;
+
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,7 +12,25 @@ import java.util.Optional;
 public final class Nearest {
   /// Words of other tools, each with the word that raftctl has for it.
   private static final Map<String, String> SYNONYMS =
-      Map.of("set", "put", "delete", "del", "remove", "del", "rm", "del", "list", "keys");
+      Map.ofEntries(
+          entry("set", "put"),
+          entry("delete", "del"),
+          entry("remove", "del"),
+          entry("rm", "del"),
+          entry("list", "keys"),
+          entry("ls", "keys"),
+          entry("?", "help"),
+          entry("demo", "local-cluster"),
+          entry("server", "node"),
+          entry("serve", "node"),
+          entry("agent", "node"),
+          entry("shell", "prompt"),
+          entry("repl", "prompt"),
+          entry("queue", "get"),
+          entry("worker", "get"),
+          entry("backup", "snapshot"),
+          entry("restore", "snapshot"),
+          entry("health", "explain"));
 
   /// A word of up to this length with another first letter is another word: `lock` is no typo of
   /// `block` or `clock`.
@@ -22,12 +43,18 @@ public final class Nearest {
     return to(written, words).map(word -> "did you mean '" + word + "'?").orElse(otherwise);
   }
 
+  /// The word of raftctl for one of other tools.
+  public static Optional<String> synonym(String written) {
+    return Optional.ofNullable(SYNONYMS.get(written));
+  }
+
   /// The closest of the words, if `written` has at most a third of its letters wrong. The result is
   /// empty if `written` has only one or two letters, because it is then close to everything.
   static Optional<String> to(String written, Collection<String> words) {
-    String synonym = SYNONYMS.get(written);
-    if (synonym != null && words.contains(synonym)) {
-      return Optional.of(synonym);
+    String lower = written.toLowerCase(Locale.ROOT);
+    Optional<String> same = synonym(lower).or(() -> Optional.of(lower)).filter(words::contains);
+    if (same.isPresent()) {
+      return same;
     }
     if (written.length() < 3) {
       return Optional.empty();

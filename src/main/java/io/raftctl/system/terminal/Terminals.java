@@ -1,9 +1,12 @@
 package io.raftctl.system.terminal;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.raftctl.system.Libc;
 import io.raftctl.system.OperatingSystem;
 import io.raftctl.system.ProcFiles;
 import io.raftctl.system.Win32;
+import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
@@ -23,6 +26,22 @@ public final class Terminals {
 
   public static boolean isOutput() {
     return OperatingSystem.WINDOWS.isCurrent() ? isConsole(STD_OUTPUT_HANDLE) : isTerminal(1);
+  }
+
+  /// The width of the terminal to which the output goes; 0 if it is unknown. The system call for it
+  /// has other numbers and conventions on each system, which `stty` knows.
+  public static int outputColumns() {
+    try {
+      Process stty =
+          new ProcessBuilder("stty", "size")
+              .redirectInput(new File("/dev/tty"))
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      String rowsAndColumns = new String(stty.getInputStream().readAllBytes(), US_ASCII).strip();
+      return Integer.parseInt(rowsAndColumns.substring(rowsAndColumns.indexOf(' ') + 1));
+    } catch (IOException | NumberFormatException e) {
+      return 0;
+    }
   }
 
   private static boolean isConsole(int stream) {

@@ -52,6 +52,11 @@ class ScriptCommandsTest {
   }
 
   @Test
+  void patternInPlaceOfAPrefixIsExplained() {
+    assertThat(run("keys none/*").err()).contains("not as a pattern", "'raftctl keys none/'");
+  }
+
+  @Test
   void textThatIsNoCommandIsReportedWithItsIndex() {
     long index = run("submit hello -o json").json().getLong("index");
 
@@ -59,11 +64,8 @@ class ScriptCommandsTest {
 
     assertThat(set.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(set.out()).startsWith("not understood: the store has no command 'set'");
-    assertThat(set.err()).endsWith("did you mean 'put x 1'?\n").doesNotContain("committed");
-    assertThat(
-            Long.parseLong(
-                set.err()
-                    .replaceAll("(?s).*did not understand the command at index (\\d+).*", "$1")))
+    assertThat(set.err()).endsWith("did you mean 'put x 1'?\n");
+    assertThat(Long.parseLong(set.err().replaceAll("(?s).*is in the log at index (\\d+).*", "$1")))
         .isGreaterThan(index);
   }
 

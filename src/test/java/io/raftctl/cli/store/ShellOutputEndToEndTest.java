@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Commands with real terminals, pipes and signals.
 @EnabledOnOs(OS.LINUX)
@@ -53,6 +55,32 @@ class ShellOutputEndToEndTest {
         .containsSubsequence("t/\\u001b[2J", "t/\\u001b[2J", "t/\\u001b[2J", "\\u009b1m");
     assertThat(shell.script("$RAFTCTL get t/ --prefix").run().out())
         .isEqualTo("\"t/\033[2J\" \u009b1m\n");
+  }
+
+  private static List<String> atTerminal(int columns, String arguments) throws Exception {
+    String commands = "stty cols " + columns + "; $RAFTCTL " + arguments;
+    return shell.script("script -qc '" + commands + "' /dev/null").run().out().lines().toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "80, status, REACHABLE",
+    "66, status, REACHABLE",
+    "80, help get, --max-attempts",
+    "80, node --help, --peers"
+  })
+  void tablesAndHelpFitTheTerminal(int columns, String arguments, String word) throws Exception {
+    assertThat(atTerminal(columns, arguments))
+        .anyMatch(line -> line.contains(word))
+        .allMatch(line -> line.length() <= columns);
+  }
+
+  @Test
+  void textThatIsNoCommandGetsOneMessageAtATerminal() throws Exception {
+    assertThat(atTerminal(80, "submit hello"))
+        .singleElement()
+        .asString()
+        .contains("is in the log at index", "put KEY VALUE");
   }
 
   @Test

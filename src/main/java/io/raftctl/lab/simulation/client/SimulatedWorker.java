@@ -21,6 +21,10 @@ final class SimulatedWorker {
   static final RetryPolicy RETRIES =
       new RetryPolicy(Duration.ofSeconds(2), 1, 2, Bytes.of("failed/"));
 
+  /// It outlasts each run.
+  static final Request.LeaseGrant NOTE_LEASE =
+      AttemptNote.lease(SimulatedQueue.KEYS, Instant.EPOCH);
+
   private static final String HOST = "worker";
   private static final int PROCESSES_MAX = 4;
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -168,9 +172,8 @@ final class SimulatedWorker {
 
     /// The grant fails if the lease exists.
     private void withNoteLease(LongConsumer next) {
-      Request.LeaseGrant lease = AttemptNote.lease(SimulatedQueue.KEYS, Instant.EPOCH);
-      Runnable granted = () -> next.accept(lease.id());
-      clients.submit(process, lease, _ -> granted.run(), granted);
+      Runnable granted = () -> next.accept(NOTE_LEASE.id());
+      clients.submit(process, NOTE_LEASE, _ -> granted.run(), granted);
     }
 
     private void end(Request.Txn request) {

@@ -420,7 +420,10 @@ public final class StoreClients {
     awaitNone(() -> closeComplete(newest), END_MICROS, "watch: events are missing for %s");
     awaitNone(this::budgetsInUse, END_MICROS, "budget: all clients are gone, but %s remain");
     awaitNone(
-        () -> history().model().leases(),
+        () ->
+            history().model().leases().stream()
+                .filter(id -> id != SimulatedWorker.NOTE_LEASE.id())
+                .toList(),
         SimulatedLease.SILENT_MICROS_MAX,
         "lease: %s still exist under a leader, though no client renews them");
   }

@@ -187,7 +187,12 @@ public final class StoreModel {
             branch.stream().allMatch(it -> leases.containsAll(it.attachedLeases())),
             Code.LEASE_NOT_FOUND);
         for (Request.Operation each : branch) {
-          results.add(run(each));
+          Result result = run(each);
+          // As in etcd, an inner transaction has no revision.
+          results.add(
+              result instanceof Result.Txn inner
+                  ? new Result.Txn(0, inner.succeeded(), inner.results())
+                  : result);
         }
         yield new Result.Txn(now(), succeeded, results);
       }
