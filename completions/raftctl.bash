@@ -916,8 +916,8 @@ function _picocli_raftctl_get() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--prefix' '--keys-only' '--raw' '--take'"
-  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--ttl' '--consistency' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
+  local flag_opts="'-h' '--help' '--prefix' '--keys-only' '--raw' '--take' '--follow' '--until-empty'"
+  local arg_opts="'-o' '--output' '--revision' '--limit' '--wait' '--value' '--backoff' '--max-attempts' '--dead-letter' '--grace' '--ttl' '--consistency' '-e' '--endpoints' '--timeout' '--secret-file' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
@@ -939,6 +939,18 @@ function _picocli_raftctl_get() {
       return
       ;;
     '--value')
+      return
+      ;;
+    '--backoff')
+      return
+      ;;
+    '--max-attempts')
+      return
+      ;;
+    '--dead-letter')
+      return
+      ;;
+    '--grace')
       return
       ;;
     '--ttl')

@@ -360,7 +360,7 @@ public final class AdminClient {
   }
 
   /// The last events of all nodes, and then the state of each node, as JSON objects
-  /// (docs/test/events.md).
+  /// (docs/develop/events.md).
   public List<JsonObject> events() {
     ResumingReader reader = reader(furthest(List.of()), null);
     try {

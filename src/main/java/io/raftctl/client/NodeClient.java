@@ -142,7 +142,7 @@ public final class NodeClient {
         .toList();
   }
 
-  /// The events that the nodes have kept, and then the state of each node (docs/test/events.md).
+  /// The events that the nodes have kept, and then the state of each node (docs/develop/events.md).
   List<JsonObject> events() {
     return lines(get("/v1/events?follow=false")).stream()
         .filter(line -> line.startsWith("data: {")) // Other data are only a time.

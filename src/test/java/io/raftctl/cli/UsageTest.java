@@ -283,7 +283,12 @@ class UsageTest {
 
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
     assertThat(run.out()).isEmpty();
-    assertThat(run.err()).contains("Usage: raftctl COMMAND");
+    assertThat(run.err()).contains("Usage: raftctl COMMAND", "'raftctl help'").hasLineCount(17);
+  }
+
+  @Test
+  void helpForATopicShowsItsCommand() {
+    assertThat(shell.run("help", "queue").out()).contains("--max-attempts", "docs/use/queue.md");
   }
 
   @Test

@@ -92,6 +92,21 @@ class PackagesEndToEndTest {
   }
 
   @Test
+  void eachLinkOfTheInstalledManualLeadsToAFile() throws Exception {
+    unpack(built("raftctl-*-java25.tar.gz"), temp);
+    Pattern link = Pattern.compile("\\]\\((?![a-z]+://)([^)#]+)");
+
+    try (Stream<Path> files = Files.walk(temp.resolve("share/doc/raftctl"))) {
+      assertThat(files.filter(file -> file.toString().endsWith(".md")))
+          .isNotEmpty()
+          .allSatisfy(page ->
+              link.matcher(Files.readString(page))
+                  .results()
+                  .forEach(it -> assertThat(page.resolveSibling(it.group(1))).exists()));
+    }
+  }
+
+  @Test
   void archiveHasThePagesThatTheHelpNames() throws Exception {
     unpack(built("raftctl-*-java25.tar.gz"), temp);
 

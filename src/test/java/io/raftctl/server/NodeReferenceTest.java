@@ -48,7 +48,7 @@ class NodeReferenceTest {
     methods.addAll(this.<List<RpcMethod<?, ?>>>field(one.services, "etcdMethods"));
     Map<String, String> paths = field(one.services.gateway(access), "METHODS");
 
-    new ReferencePage("routes.md")
+    new ReferencePage("../develop/routes.md")
         .table("route of the client port", rows(table.forClients(access)))
         .table("route of the operator port", rows(table.forOperators(access)))
         .table("call", methods.stream().map(method -> call(method, paths)).toList())

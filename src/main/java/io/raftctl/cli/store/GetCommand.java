@@ -18,6 +18,7 @@ import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.KeyWait;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WorkQueue;
+import io.raftctl.lab.repl.PassedSignals;
 import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.KeyValueStore;
@@ -27,12 +28,9 @@ import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
-import org.jline.utils.Signals;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -74,20 +72,10 @@ public final class GetCommand extends Subcommand {
     return """
     Print the value of a key.
 
-    Exit code 1: the key does not exist, or the revision was compacted.
-
-    With --prefix --take and CMD, get is a worker for a queue of jobs (docs/use/queue.md).
-    CMD stands after --, and reads the job from standard input. After a single job, get
-    exits with its code.
-
+    Exit code 1: no such key or revision. With CMD, get is a worker for a queue (docs/use/queue.md).
     Examples:
       value=$(raftctl get greeting) || echo 'no greeting'
-      raftctl get greeting --consistency stale -o json   # and its age
-      raftctl get greeting --revision 0 -o json   # and its revision
-      raftctl get user/ --prefix --limit 10
-      raftctl get greeting --wait 1m
-      raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take -- cat
-      raftctl get jobs/ --prefix --take --until-empty --max-attempts 5 -- cat
+      raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take --until-empty -- cat
     """;
   }
 
@@ -227,14 +215,13 @@ public final class GetCommand extends Subcommand {
   private ExitCode work(List<String> words, WorkQueue queue, Report report)
       throws InterruptedException {
     JobWorker jobs = new JobWorker(words, worker, queue, report);
-    List<String> signals = worker.drains() ? List.of("TERM", "INT", "HUP") : List.of();
-    Map<String, Object> handlers = new HashMap<>();
-    signals.forEach(signal -> handlers.put(signal, Signals.register(signal, jobs::stop)));
+    Runnable restoreSignals =
+        worker.drains() ? PassedSignals.replaceEndingSignals(jobs::stop) : () -> {};
     Integer code;
     try (queue) {
       code = worker.isLasting() ? Integer.valueOf(jobs.runAll()) : jobs.runOne();
     } finally {
-      handlers.forEach(Signals::unregister);
+      restoreSignals.run();
     }
     if (code == null) {
       return queue.isCancelled()

@@ -33,14 +33,13 @@ final class WorkerOptions {
   WorkerOptions(Syntax syntax) {
     command =
         new ChildCommand(
-            syntax, 1, "With --prefix --take: run a job; delete it only if CMD succeeds.");
+            syntax, 1, "With --prefix --take, after --: the command that gets each job.");
     follow = syntax.flag("--follow", "Keep running jobs, across failures and outages.");
     untilEmpty = syntax.flag("--until-empty", "Keep running jobs until none is left.");
     backoff =
         syntax.duration(
             "--backoff",
-            "Retry a failed job after this time, which doubles with each attempt (default: 2s; for"
-                + " one job, within --ttl).",
+            "Wait of a failed job, which doubles with each attempt (default: 2s).",
             Durations::parseTtl);
     attemptsMax =
         syntax.parsed(
@@ -59,8 +58,7 @@ final class WorkerOptions {
     grace =
         syntax.duration(
             "--grace",
-            "Time for the running job to finish after SIGTERM (default: 1m; for one job, it is"
-                + " interrupted).",
+            "Time for the running job to finish after SIGTERM (default: 1m).",
             Durations::parseWait);
     ttl =
         syntax.duration(

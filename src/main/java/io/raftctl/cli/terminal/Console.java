@@ -10,7 +10,6 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +97,7 @@ public record Console(
 
   /// Whether standard input was redirected from a file.
   public boolean isInputAFile() {
-    return in instanceof StandardInput && Files.isRegularFile(Path.of("/dev/stdin"));
+    return in instanceof StandardInput && Terminals.isInputAFile();
   }
 
   /// Whether `err` is a terminal on which a line can be overwritten.

@@ -11,7 +11,8 @@ import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -155,7 +156,8 @@ public final class WorkQueue implements AutoCloseable {
         return null;
       }
       Candidate lock = new Candidate(job.key(), own, attempt.claim().revision(), store);
-      Request.LeaseGrant ofNotes = AttemptNote.lease(keys, Instant.now());
+      Request.LeaseGrant ofNotes =
+          AttemptNote.lease(keys, LocalDate.now(ZoneOffset.UTC).toEpochDay());
       return new HeldJob(whole, attempt, lock, series, () -> grant(ofNotes));
     } catch (ClusterException e) {
       throw own.abandonAfter(e);

@@ -3,7 +3,9 @@ package io.raftctl.lab.repl;
 import io.raftctl.system.process.ProcessExit;
 import io.raftctl.system.process.ProcessTable;
 import io.raftctl.system.process.Signal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +48,17 @@ public final class PassedSignals {
   /// From now on, the signals that would stop this process, such as Ctrl-Z, run an action instead.
   public void replaceStops(Runnable action) {
     List.of("TSTP", "TTIN", "TTOU").forEach(signal -> Signals.register(signal, action));
+  }
+
+  /// Makes SIGINT, SIGTERM and SIGHUP run an action instead of ending this process.
+  ///
+  /// @return what undoes it
+  public static Runnable replaceEndingSignals(Runnable action) {
+    Map<String, Object> before = new HashMap<>();
+    for (String signal : List.of("INT", "TERM", "HUP")) {
+      before.put(signal, Signals.register(signal, action));
+    }
+    return () -> before.forEach(Signals::unregister);
   }
 
   private void interrupt() {

@@ -30,8 +30,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the steps of a run into the events of the page (docs/test/events.md). The state of a node
-/// is the one that its last messages have shown. Entries have the indexes of the paper, from 1 on.
+/// Turns the steps of a run into the events of the page (docs/develop/events.md). The state of a
+/// node is the one that its last messages have shown. Entries have the indexes of the paper, from 1
+/// on.
 public final class TrialEvents {
   /// A packet that was sent this shortly before the end of the run is on its way, and not lost.
   private static final long IN_FLIGHT_MICROS = 5_000;

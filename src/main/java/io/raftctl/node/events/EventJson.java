@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Events as JSON objects, in the format of `docs/test/events.md`.
+/// Events as JSON objects, in the format of `docs/develop/events.md`.
 ///
 /// Of a node's state, each object has only the fields that have changed since the last object. So
 /// each reader needs its own instance, and must read all objects that this instance creates.

@@ -9,8 +9,8 @@
 /// Read [io.raftctl.node.events.Event] first, then [io.raftctl.node.events.NodeEvents], which
 /// compares a node with its last reported state. The thread of the loop creates small records only;
 /// [io.raftctl.node.events.EventJson] makes text of them, on any other thread.
-/// `docs/test/events.md` describes the format. A simulation reports all events, a real node those
-/// that [io.raftctl.node.events.LiveChoice] chooses.
+/// `docs/develop/events.md` describes the format. A simulation reports all events, a real node
+/// those that [io.raftctl.node.events.LiveChoice] chooses.
 ///
 /// Imports `raft`, `transport`, `node`, `statemachine` and `store`; knows neither HTTP nor HTML.
 @NullMarked

@@ -13,6 +13,10 @@ import io.raftctl.store.keyspace.KeySpace;
 /// | nearly full | after half a value file of entries | go on |
 /// | low | at once, and after each deletion that frees data | wait |
 /// | low after such a snapshot | the same | are refused |
+///
+/// Cleaning repeats two steps as long as they free space. It copies the remaining values out of the
+/// emptiest files, as far as the free space allows. Then it takes a snapshot, and removes the older
+/// one and the log files before it. A value file is removed one snapshot after its last use.
 public final class SpacePolicy {
   /// 15 s with the default heartbeat interval of 75 ms, which has 5 ticks.
   private static final int IDLE_TICKS = 1000;

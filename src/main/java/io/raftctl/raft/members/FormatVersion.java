@@ -1,7 +1,7 @@
 package io.raftctl.raft.members;
 
 /// The versions of the formats that the nodes of a cluster share: entries of the log, snapshots,
-/// and messages. `docs/operate/formats.md` lists them.
+/// and messages. `docs/develop/format-versions.md` lists them.
 ///
 /// During an upgrade, nodes of two releases run side by side, and the older ones refuse newer
 /// formats. So each node sends the newest version that it understands. Once all members understand

@@ -24,6 +24,11 @@ public final class Terminals {
     return OperatingSystem.WINDOWS.isCurrent() ? isConsole(STD_INPUT_HANDLE) : isTerminal(0);
   }
 
+  /// Whether standard input was redirected from a file.
+  public static boolean isInputAFile() {
+    return new File("/dev/stdin").isFile();
+  }
+
   public static boolean isOutput() {
     return OperatingSystem.WINDOWS.isCurrent() ? isConsole(STD_OUTPUT_HANDLE) : isTerminal(1);
   }

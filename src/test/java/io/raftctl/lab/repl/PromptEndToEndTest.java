@@ -102,6 +102,13 @@ class PromptEndToEndTest {
       person.expect("interrupted");
       person.type("start 1\r");
       person.expect("started 1");
+      person.type("put k v --timeout 1m\r");
+      person.expect("OK");
+      person.type("watch k --initial\r");
+      person.expect("put k v");
+      person.type(CTRL_C);
+      person.expect(PROMPT_END);
+      assertThat(person.screen()).doesNotContain("try again");
       person.type("exit\r");
       assertThat(person.awaitEnd()).isZero();
     }

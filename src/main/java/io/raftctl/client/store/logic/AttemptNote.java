@@ -9,7 +9,6 @@ import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +26,10 @@ public record AttemptNote(long attempts, @Nullable Long exitCode, String host) {
   private static final Bytes SUFFIX = Bytes.of("/.attempts");
   private static final Duration TTL = Duration.ofDays(30);
 
-  /// The lease for the notes that the workers of a queue write today. It may exist already.
-  public static Request.LeaseGrant lease(KeyRange queue, Instant now) {
-    long day = now.getEpochSecond() / Duration.ofDays(1).toSeconds();
+  /// The lease for the notes that the workers of a queue write on one day. It may exist already.
+  ///
+  /// @param day counted from 1970
+  public static Request.LeaseGrant lease(KeyRange queue, long day) {
     long hash = Integer.toUnsignedLong(Arrays.hashCode(queue.start().shared()));
     return new Request.LeaseGrant(1L << 62 | hash << 20 | day, TTL.toSeconds());
   }

@@ -9,7 +9,6 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -22,8 +21,7 @@ final class SimulatedWorker {
       new RetryPolicy(Duration.ofSeconds(2), 1, 2, Bytes.of("failed/"));
 
   /// It outlasts each run.
-  static final Request.LeaseGrant NOTE_LEASE =
-      AttemptNote.lease(SimulatedQueue.KEYS, Instant.EPOCH);
+  static final Request.LeaseGrant NOTE_LEASE = AttemptNote.lease(SimulatedQueue.KEYS, 0);
 
   private static final String HOST = "worker";
   private static final int PROCESSES_MAX = 4;

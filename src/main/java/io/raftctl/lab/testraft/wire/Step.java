@@ -79,7 +79,7 @@ public sealed interface Step
 
   /// A step that the rules do not need, such as the request of a client.
   ///
-  /// @param event the step for the page (docs/test/events.md)
+  /// @param event the step for the page (docs/develop/events.md)
   record Note(long micros, String text, JsonObject event) implements Step {
     /// A note that the report shows as a comment.
     public static Note comment(long micros, String text) {
