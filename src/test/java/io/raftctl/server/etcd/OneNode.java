@@ -11,6 +11,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
+import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.EchoNode;
@@ -25,7 +26,9 @@ import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.peers.PeerSettings;
 import io.raftctl.service.peers.PeeredNode;
 import io.raftctl.service.peers.Peering;
+import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.request.Request;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.Channels;
@@ -116,6 +119,14 @@ public final class OneNode implements AutoCloseable {
 
   void put(String key) {
     assertThat(store.apply(1, ("put " + key + " v").getBytes(UTF_8)).ok()).isTrue();
+  }
+
+  /// The commands in the log, without the settings that a leader writes on a timer.
+  List<SessionCommand> commands() {
+    return node.committed(1).stream()
+        .map(entry -> CommandEnvelope.decode(entry.data()))
+        .filter(it -> !(KeyValueStore.requestOf(it.machineCommand()) instanceof Request.Settings))
+        .toList();
   }
 
   @Override

@@ -120,7 +120,7 @@ class PassedOnTest {
     LeaseGrpc.LeaseBlockingStub client = withToken(LeaseGrpc.newBlockingStub(follower.channel));
     assertThatThrownBy(() -> client.leaseRevoke(revoke))
         .hasMessage("PERMISSION_DENIED: etcdserver: permission denied");
-    assertThat(leader.node.committed(1)).isEmpty();
+    assertThat(leader.commands()).isEmpty();
   }
 
   /// The clients that renew the lease could no longer do so.
@@ -138,7 +138,7 @@ class PassedOnTest {
     String refusal = "PERMISSION_DENIED: etcdserver: permission denied";
     assertThatThrownBy(() -> client.put(put)).hasMessage(refusal);
     assertThatThrownBy(() -> client.txn(txn)).hasMessage(refusal);
-    assertThat(leader.node.committed(1)).isEmpty();
+    assertThat(leader.commands()).isEmpty();
   }
 
   /// Another client may be about to use the lease without keys.

@@ -73,7 +73,7 @@ class SubmittedRequestTest {
     Request all = new Request.Txn(List.of(), List.of(Request.Range.of(KeyRange.ALL)), List.of());
     assertThat(submit(ClientGrpc.newBlockingV2Stub(one.channel), all).getRefused().getReason())
         .startsWith("the request concerns more than 50000 keys");
-    assertThat(one.node.committed(1)).isEmpty();
+    assertThat(one.commands()).isEmpty();
   }
 
   /// A client for the keys that begin with `app/`.
@@ -98,7 +98,7 @@ class SubmittedRequestTest {
 
     apply(put("secret/x", 7));
     assertThat(submit(client, attach).getRefused().getCode()).isEqualTo("denied");
-    assertThat(one.node.committed(1)).hasSize(1);
+    assertThat(one.commands()).hasSize(1);
   }
 
   /// A follower may not know yet which keys the lease has.
@@ -107,7 +107,7 @@ class SubmittedRequestTest {
     one.node.role = "follower";
     one.node.leader = new NodeId("2");
     assertThat(submit(clientOfApp(), put("app/a", 7)).getNotLeader().getLeader()).isEqualTo("2");
-    assertThat(one.node.committed(1)).isEmpty();
+    assertThat(one.commands()).isEmpty();
   }
 
   @Test
@@ -115,7 +115,7 @@ class SubmittedRequestTest {
     one.node.caughtUp = false;
     assertThat(submit(clientOfApp(), put("app/a", 7)).getUnavailable().getReason())
         .contains("may not know all keys of the lease");
-    assertThat(one.node.committed(1)).isEmpty();
+    assertThat(one.commands()).isEmpty();
     one.node.caughtUp = true;
     assertThat(submit(clientOfApp(), put("app/a", 7)).hasDone()).isTrue();
   }
