@@ -114,7 +114,7 @@ class RefusedCallsTest {
     store.beginRevisions();
     RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     assertThat(KVGrpc.newBlockingStub(channel).range(get).getCount()).isZero();
-    assertThat(node.committed(1)).isEmpty();
+    assertThat(one.commands()).isEmpty();
   }
 
   /// Each node would have to collect them between two heartbeats.
