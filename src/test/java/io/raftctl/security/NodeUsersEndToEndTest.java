@@ -151,8 +151,11 @@ class NodeUsersEndToEndTest {
     var _ = post(leader, ann, "/v3/lock/lock", "{'name':'%s'}".formatted(other));
     var _ = start(leader, ann, "/v3/watch", "{'create_request':{'key':'%s'}}".formatted(other));
     nodes
-        .script("echo put other 1 | \"$RAFTCTL\" submit - --user ann --password-file password")
-        .run();
+        .script(
+            "echo put other 1 | \"$RAFTCTL\" submit - --user ann --password-file password"
+                + " --timeout 1m")
+        .run()
+        .assertExit(5);
 
     awaitLog(leader, "denied v3lockpb.Lock/Lock for user ann");
     awaitLog(leader, "denied etcdserverpb.Watch/Watch for user ann");
