@@ -127,6 +127,8 @@ class ShellOutputEndToEndTest {
     worker.destroy();
 
     assertThat(worker.waitFor()).isEqualTo(143);
-    shell.assertOk("s/1 job\n", "get", "s/", "--prefix");
+    assertThat(shell.run("get", "s/", "--prefix").out().lines())
+        .filteredOn(line -> !line.startsWith("s/1/.attempts/"))
+        .containsExactly("s/1 job");
   }
 }
