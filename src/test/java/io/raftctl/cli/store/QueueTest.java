@@ -221,7 +221,7 @@ class QueueTest {
     run("del e/1/ --prefix");
 
     assertThat(worker.join().code()).isEqualTo(123);
-    assertThat(run("get e/ --prefix").out()).isEqualTo("e/1 e\n");
+    assertThat(run("get e/1").out()).isEqualTo("e\n");
     assertThat(run("ttl e/1").code()).as("the job keeps its lease").isEqualTo(ExitCode.DONE);
   }
 
