@@ -249,9 +249,10 @@ class PromptCommandLineTest {
   @Test
   void helpFitsThePrompt() {
     assertThat(run("get --help", unreachable)).isZero();
+    assertThat(run("put --help", unreachable)).isZero();
     assertThat(out.toString(UTF_8))
         .contains("\nUsage: get [")
-        .contains("\n  get greeting --wait 1m\n", "\n  value=$(raftctl get greeting) || ");
+        .contains("\n  put logo --file logo.png\n", "\n  value=$(raftctl get greeting) || ");
   }
 
   @Test

@@ -205,6 +205,7 @@ class QueueTest {
   void jobThatIsPutAgainWhileItRunsStaysInTheQueue() throws IOException {
     run("put d/1 d");
     var worker = startWaiting("d/", "d");
+    Await.until("the attempt counts", () -> run("get d/ --prefix").out().contains(".attempts"));
 
     run("put d/1 newer");
     Files.createFile(folder.resolve("d.ends"));

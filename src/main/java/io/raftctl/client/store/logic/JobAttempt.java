@@ -66,10 +66,11 @@ public record JobAttempt(
   }
 
   private Request.Txn end(List<Request.Operation> changes) {
-    Request.Operation unlock = delete(LockClaim.key(claim.key(), lease));
+    Bytes lock = LockClaim.key(claim.key(), lease);
+    Request.Operation unlock = delete(lock);
     List<Request.Operation> operations = new ArrayList<>(changes);
     operations.add(unlock);
-    return claim.ifUnchanged(operations, List.of(unlock));
+    return claim.ifUnchanged(operations, List.of(claim.deleteNotesIfHeld(lock), unlock));
   }
 
   private static Request.Operation delete(Bytes key) {

@@ -30,6 +30,15 @@ public record JobClaim(Bytes key, long revision, @Nullable Bytes note) {
         new Request.DeleteRange(AttemptNote.keys(key), false));
   }
 
+  /// For a job that was put again or deleted during this claim. Once the lock is lost, the notes
+  /// may be those of another worker.
+  Request.Txn deleteNotesIfHeld(Bytes lock) {
+    return new Request.Txn(
+        List.of(compare(lock, Request.Relation.EQUAL, revision)),
+        List.of(new Request.DeleteRange(AttemptNote.keys(key), false)),
+        List.of());
+  }
+
   /// Takes the lock that has the job's name, which a [JobSearch] must have found free. It also puts
   /// the job again, so the job's revision is the lock's fence. A note that counts is put again too.
   public Request.Txn hold(long lease, String host) {
