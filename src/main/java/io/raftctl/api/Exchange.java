@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +53,10 @@ public final class Exchange {
 
   /// The time limit for connecting. It is short, because other hosts may have to be tried.
   private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
+
+  /// Idle threads are reused, because starting one costs a tenth of a short request.
+  public static final Executor THREADS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("exchange").factory());
 
   private static final int CHUNK_BYTES = 64 << 10;
 
@@ -112,7 +118,7 @@ public final class Exchange {
   }
 
   public Exchange start() {
-    Thread.ofPlatform().daemon().name("exchange with " + node).start(this::run);
+    THREADS.execute(this::run);
     return this;
   }
 

@@ -10,6 +10,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Calls functions of the C library, with memory that lasts until [#close]. It knows no constants.
 /// Those of [Spawn] and [SystemdNotice] are Linux's, where alone these run.
@@ -24,6 +26,7 @@ public final class Libc implements AutoCloseable {
   private static final int STRUCTURE_BYTES = 1024;
 
   private static final Linker LINKER = Linker.nativeLinker();
+  private static final Map<String, MemorySegment> FUNCTIONS = new ConcurrentHashMap<>();
   private static final MethodHandle CALL =
       LINKER.downcallHandle(
           FunctionDescriptor.of(
@@ -38,11 +41,15 @@ public final class Libc implements AutoCloseable {
 
   /// The address of a function.
   public static long address(String function) {
-    return LINKER.defaultLookup().findOrThrow(function).address();
+    return find(function).address();
+  }
+
+  private static MemorySegment find(String function) {
+    return FUNCTIONS.computeIfAbsent(function, LINKER.defaultLookup()::findOrThrow);
   }
 
   private static long callForPointer(String function, long... arguments) {
-    MemorySegment address = LINKER.defaultLookup().findOrThrow(function);
+    MemorySegment address = find(function);
     long[] all = Arrays.copyOf(arguments, 6);
     try {
       return (long) CALL.invokeExact(address, all[0], all[1], all[2], all[3], all[4], all[5]);

@@ -11,6 +11,7 @@ import io.raftctl.system.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ public final class CommandRun {
   private static final int NOT_FOUND = 127;
 
   private final Duration grace;
+  private final GroupSignal groupSignal;
   private final CommandMark mark = new CommandMark();
   private final AtExit atExit = new AtExit("end-command", this::end);
   private volatile @Nullable Process process;
@@ -41,18 +43,14 @@ public final class CommandRun {
 
   // The fields below are guarded by this object.
 
-  /// Not null while the command runs.
-  private @Nullable GroupSignal groupSignal;
+  private boolean isRunning;
 
   /// Whether [#end] was called. The command does not start afterwards.
   private boolean ended;
 
-  public CommandRun() {
-    this(GRACE);
-  }
-
-  public CommandRun(Duration grace) {
+  public CommandRun(Duration grace, GroupSignal groupSignal) {
     this.grace = grace;
+    this.groupSignal = groupSignal;
   }
 
   /// Runs a command for an event, and waits until it ends.
@@ -69,13 +67,14 @@ public final class CommandRun {
       Map<String, String> variables,
       Console console)
       throws InterruptedException {
-    CommandRun run = new CommandRun();
-    try {
+    int code;
+    try (GroupSignal groupSignal = new GroupSignal()) {
+      CommandRun run = new CommandRun(GRACE, groupSignal);
       var _ = run.start(words, variables, input, console);
+      code = run.awaitEnd();
     } catch (ClusterException e) {
       throw ClusterException.local(event + ": " + e.problem().message(), advice);
     }
-    int code = run.awaitEnd();
     if (code != 0) {
       throw ClusterException.local(
           "the command failed with exit code %d %s".formatted(code, event), advice);
@@ -97,7 +96,7 @@ public final class CommandRun {
     try {
       Path file = Files.createTempFile("raftctl-", ".input");
       try {
-        Files.write(file, input);
+        Files.write(file, input, StandardOpenOption.WRITE); // After a truncation, ext4 would flush.
         Process started = launch(words, variables, file, console);
         // Windows cannot delete the file while the command has it open.
         var _ = started.onExit().thenRun(file.toFile()::delete);
@@ -117,7 +116,8 @@ public final class CommandRun {
     }
     console.out().flush(); // So that its output comes after ours.
     try {
-      groupSignal = new GroupSignal();
+      groupSignal.watch();
+      isRunning = true;
       Process started =
           new UserProgram(words, mark.addedTo(variables), console.directory()).start(input);
       process = started;
@@ -163,14 +163,11 @@ public final class CommandRun {
 
   /// Ends the run. It waits for a call of [#end], which holds the monitor until it is over.
   private synchronized void release() {
-    if (groupSignal != null && groupSignal.finish()) {
+    if (isRunning && groupSignal.hasArrived()) {
       end(); // The signal has ended the command before this process has noticed it.
     }
     atExit.unset();
-    if (groupSignal != null) {
-      groupSignal.close();
-      groupSignal = null;
-    }
+    isRunning = false;
   }
 
   /// The command and all running processes that it has started. Parents come before their children.
@@ -190,7 +187,7 @@ public final class CommandRun {
     }
     ended = true;
     List<ProcessHandle> all = processes();
-    Predicate<ProcessHandle> signalled = groupSignal == null ? _ -> false : groupSignal.receivers();
+    Predicate<ProcessHandle> signalled = isRunning ? groupSignal.receivers() : _ -> false;
     all.stream().filter(signalled.negate()).forEach(ProcessHandle::destroy);
     CompletableFuture<?>[] ends =
         all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new);
@@ -224,7 +221,7 @@ public final class CommandRun {
   }
 
   private synchronized boolean hasGotSignal(Process running) {
-    return groupSignal != null && groupSignal.receivers().test(running.toHandle());
+    return isRunning && groupSignal.receivers().test(running.toHandle());
   }
 
   /// Kills the command and all that it has started.

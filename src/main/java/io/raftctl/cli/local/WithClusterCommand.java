@@ -19,6 +19,7 @@ import io.raftctl.lab.cluster.process.JavaNodeProgram;
 import io.raftctl.lab.repl.PassedSignals;
 import io.raftctl.lab.script.CommandLine;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.system.process.GroupSignal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -149,19 +150,22 @@ public final class WithClusterCommand extends Subcommand {
       PassedSignals signals,
       Report report)
       throws InterruptedException {
-    CommandRun run = new CommandRun();
-    signals.passUserSignals();
-    signals.passEndingSignals(run::end);
-    try {
-      signals.passTo(run.start(words, variables(cluster.description()), report.console()));
-    } catch (ClusterException e) {
-      report.fail(e.problem());
-      return CommandRun.exitCode(e);
+    int own;
+    try (GroupSignal groupSignal = new GroupSignal()) {
+      CommandRun run = new CommandRun(CommandRun.GRACE, groupSignal);
+      signals.passUserSignals();
+      signals.passEndingSignals(run::end);
+      try {
+        signals.passTo(run.start(words, variables(cluster.description()), report.console()));
+      } catch (ClusterException e) {
+        report.fail(e.problem());
+        return CommandRun.exitCode(e);
+      }
+      if (script != null) {
+        script.start(cluster);
+      }
+      own = run.awaitEnd(); // After a signal, its children may still use the cluster.
     }
-    if (script != null) {
-      script.start(cluster);
-    }
-    int own = run.awaitEnd(); // After a signal, its children may still use the cluster.
     // A test that did not get its faults must not pass.
     int code = script != null && script.end() && own == 0 ? ExitCode.FAILED.code() : own;
     if (code != 0 && Options.isSet(keep)) {

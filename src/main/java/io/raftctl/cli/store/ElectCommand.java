@@ -115,8 +115,9 @@ public final class ElectCommand extends Subcommand {
     while (true) {
       try {
         Candidate candidate = new Candidate(name.getValue(), seen, time, store);
-        try (GuardedCommand guarded =
-            new GuardedCommand(candidate, action, Options.valueOr(grace, CommandRun.GRACE))) {
+        try (CommandGuard guard =
+                new CommandGuard(action, Options.valueOr(grace, CommandRun.GRACE));
+            GuardedCommand guarded = new GuardedCommand(candidate, guard)) {
           if (last != null) {
             last.revokeIfLost();
           }

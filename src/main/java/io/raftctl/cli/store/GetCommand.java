@@ -218,7 +218,8 @@ public final class GetCommand extends Subcommand {
     Runnable restoreSignals =
         worker.drains() ? PassedSignals.replaceEndingSignals(jobs::stop) : () -> {};
     Integer code;
-    try (queue) {
+    try (jobs;
+        queue) {
       code = worker.isLasting() ? Integer.valueOf(jobs.runAll()) : jobs.runOne();
     } finally {
       restoreSignals.run();

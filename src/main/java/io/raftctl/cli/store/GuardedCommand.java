@@ -11,8 +11,6 @@ import io.raftctl.client.store.Candidate;
 import io.raftctl.lab.repl.PassedSignals;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.system.process.Signal;
-import io.raftctl.system.process.Watchdog;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +38,7 @@ final class GuardedCommand implements AutoCloseable {
   private static final Duration MOMENT = Duration.ofMillis(20);
 
   private final Candidate candidate;
+  private final CommandGuard guard;
   private final OnLost onLost;
   final CommandRun command;
   private final AtExit atExit = new AtExit("leave", this::leaveAtExit);
@@ -60,10 +59,11 @@ final class GuardedCommand implements AutoCloseable {
   /// @param hasStarted false if the command cannot be run
   record End(int exitCode, boolean lost, boolean hasStarted) {}
 
-  GuardedCommand(Candidate candidate, OnLost onLost, Duration grace) {
-    this.command = new CommandRun(grace);
+  GuardedCommand(Candidate candidate, CommandGuard guard) {
+    this.command = guard.newRun();
     this.candidate = candidate;
-    this.onLost = onLost;
+    this.guard = guard;
+    this.onLost = guard.onLost;
     boolean _ = atExit.set(); // Otherwise the command does not start, and the lease ends by itself.
   }
 
@@ -98,7 +98,8 @@ final class GuardedCommand implements AutoCloseable {
     PassedSignals signals = new PassedSignals();
     signals.passUserSignals();
     signals.replaceStops(this::suspend);
-    try (Watchdog watchdog = watchdog()) {
+    guard.prepare(command.mark());
+    try {
       Process process;
       try {
         process =
@@ -109,40 +110,26 @@ final class GuardedCommand implements AutoCloseable {
         report.fail(e.problem());
         return new End(CommandRun.exitCode(e), false, false);
       }
-      if (watchdog != null) {
-        watchdog.guard(process.pid());
-      }
+      guard.guard(process);
       signals.passTo(process);
       Runnable react = () -> reactToLoss(process, warning, report);
-      Thread guard = Thread.ofPlatform().daemon().name("guard").start(() -> afterLoss(react));
+      Thread reaction =
+          Thread.ofPlatform().daemon().name("guard").unstarted(() -> afterLoss(react));
       try {
         if (!process.waitFor(MOMENT)) {
+          reaction.start();
           lasting.run();
         }
         int exitCode = command.awaitEnd();
         if (candidate.isLost()) {
-          react.run(); // The guard may not have run since this process was continued.
+          react.run(); // That thread may not have run since this process was continued.
         }
         return end(exitCode);
       } finally {
-        guard.interrupt();
+        reaction.interrupt();
       }
-    }
-  }
-
-  /// Does what `--on-lost` says if this process dies, because nobody renews the lease then. Null
-  /// for `ignore`.
-  private @Nullable Watchdog watchdog() {
-    Signal signal = onLost.signal();
-    try {
-      if (onLost.kills()) {
-        return Watchdog.killingAll(command.mark());
-      }
-      return signal == null ? null : Watchdog.sending(signal);
-    } catch (IOException e) {
-      throw ClusterException.local(
-          "the command was not run, because its watchdog does not start: " + e.getMessage(),
-          Watchdog.START_HINT);
+    } finally {
+      guard.release();
     }
   }
 

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the jobs of `get --take -- CMD`, each under its lock.
-final class JobWorker {
+final class JobWorker implements AutoCloseable {
   /// After a request that the cluster has refused or not answered.
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -32,6 +32,7 @@ final class JobWorker {
   private final RetryPolicy retries;
   private final WorkQueue queue;
   private final Report report;
+  private final CommandGuard guard;
   private final String host = HostName.ofThisMachine();
 
   /// The run of the current job, or of the last one. Guarded by this object.
@@ -43,6 +44,7 @@ final class JobWorker {
     this.retries = options.retries();
     this.queue = queue;
     this.report = report;
+    this.guard = new CommandGuard(OnLost.KILLING, options.grace());
   }
 
   /// Takes no more jobs, and lets the running one finish. A second call kills it.
@@ -115,7 +117,7 @@ final class JobWorker {
   private GuardedCommand.End run(HeldJob job) throws InterruptedException {
     KeyValue pair = job.pair();
     String warning = "the lock of the job '" + pair.key() + "' was lost";
-    try (GuardedCommand guarded = new GuardedCommand(job.lock(), OnLost.KILLING, options.grace())) {
+    try (GuardedCommand guarded = new GuardedCommand(job.lock(), guard)) {
       begin(guarded.command);
       GuardedCommand.End end =
           guarded.run(words, variables(job), pair.value(), job::started, warning, report);
@@ -123,6 +125,9 @@ final class JobWorker {
         return end; // A trap may exit with 0 without the work.
       }
       guarded.detach();
+      if (options.isLasting()) {
+        queue.searchEarly();
+      }
       if (!end.hasStarted()) {
         job.lock().abandon(); // The rest of the lease is the pause before the next attempt.
       } else if (end.exitCode() == 0) {
@@ -174,5 +179,10 @@ final class JobWorker {
     WatchCommand.add("RAFTCTL_JOB_VALUE", job.pair().value(), variables);
     variables.put("RAFTCTL_JOB_ATTEMPT", String.valueOf(job.attempt().number()));
     return variables;
+  }
+
+  @Override
+  public void close() {
+    guard.close();
   }
 }

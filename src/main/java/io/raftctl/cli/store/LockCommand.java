@@ -86,8 +86,8 @@ public final class LockCommand extends Subcommand {
     OnLost action = OnLost.of(onLost);
     Candidate candidate = new Candidate(name.getValue(), Bytes.EMPTY, time, store);
     int code;
-    try (GuardedCommand guarded =
-        new GuardedCommand(candidate, action, Options.valueOr(grace, CommandRun.GRACE))) {
+    try (CommandGuard guard = new CommandGuard(action, Options.valueOr(grace, CommandRun.GRACE));
+        GuardedCommand guarded = new GuardedCommand(candidate, guard)) {
       if (candidate.awaitVictory(wait.getValue())) {
         String warning = "the lock '" + name.getValue() + "' was lost";
         GuardedCommand.End end = guarded.run(words, warning, report);

@@ -16,6 +16,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One worker's requests for the jobs of a queue. Each makes at least one attempt, and waits for a
@@ -38,6 +39,7 @@ public final class WorkQueue implements AutoCloseable {
   /// The last lease for notes that is known to exist.
   private long grantedNoteLease;
 
+  private @Nullable EarlyRead<List<JobClaim>> earlySearch;
   private boolean endsWhenEmpty;
   private Consumer<ClusterException> outages = _ -> {};
 
@@ -73,6 +75,12 @@ public final class WorkQueue implements AutoCloseable {
     return claimNext(job -> lock(job, ttl, host));
   }
 
+  /// Begins the search of the next [#hold], while the caller ends the current attempt.
+  public void searchEarly() {
+    StoreClient client = series;
+    earlySearch = new EarlyRead<>(() -> finder.find(client));
+  }
+
   /// Ends the wait without a job. Any thread may call.
   public void cancel() {
     wait.cancel();
@@ -93,7 +101,7 @@ public final class WorkQueue implements AutoCloseable {
     boolean isInOutage = false;
     while (!wait.isCancelled()) {
       try {
-        List<JobClaim> jobs = finder.find(series);
+        List<JobClaim> jobs = search();
         isInOutage = false;
         for (JobClaim job : jobs.subList(0, Math.min(jobs.size(), CLAIMS_PER_SEARCH))) {
           T claimed = wait.isCancelled() ? null : claim.apply(job);
@@ -121,17 +129,29 @@ public final class WorkQueue implements AutoCloseable {
     return null;
   }
 
-  /// The job with its value; null if it no longer has this revision.
-  private @Nullable KeyValue read(JobClaim job) {
-    List<KeyValue> found = series.range(Request.Range.of(KeyRange.key(job.key())), false);
-    return found.isEmpty() || found.getFirst().modRevision() != job.revision()
-        ? null
-        : found.getFirst();
+  /// An early search cannot show that no job is left, because it may have seen this worker's lock.
+  private List<JobClaim> search() {
+    EarlyRead<List<JobClaim>> early = earlySearch;
+    earlySearch = null;
+    List<JobClaim> jobs = early == null ? List.of() : early.get();
+    return jobs.isEmpty() ? finder.find(series) : jobs;
+  }
+
+  private static List<KeyValue> read(JobClaim job, StoreClient client) {
+    return client.range(Request.Range.of(KeyRange.key(job.key())), false);
+  }
+
+  /// The job with its value; null if it has the revision of none of these claims.
+  private static @Nullable KeyValue matching(List<KeyValue> found, JobClaim... claims) {
+    return found.stream()
+        .filter(job -> Stream.of(claims).anyMatch(it -> it.revision() == job.modRevision()))
+        .findFirst()
+        .orElse(null);
   }
 
   /// A retry gets the reply of the first attempt, so the client knows whether it has won.
   private @Nullable KeyValue delete(JobClaim job) {
-    KeyValue whole = read(job);
+    KeyValue whole = matching(read(job, series), job);
     try {
       return whole != null && write(job.delete(), series).succeeded() ? whole : null;
     } catch (ClusterException e) {
@@ -145,12 +165,15 @@ public final class WorkQueue implements AutoCloseable {
       grantedNoteLease = 0; // Somebody may have revoked both.
     }
     RenewedLease own = lease;
+    StoreClient client = series;
+    // The claim does not return the value, which the nodes would then keep for retries.
+    EarlyRead<List<KeyValue>> value = new EarlyRead<>(() -> read(job, client));
     try {
       JobAttempt attempt = job.attempt(write(job.hold(own.id(), host), series), own.id(), host);
       if (attempt == null) {
         return null;
       }
-      KeyValue whole = read(attempt.claim());
+      KeyValue whole = matching(value.get(), job, attempt.claim());
       if (whole == null || own.isLost()) {
         own.revoke();
         return null;

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 /// off the command's cleanup. Java does not learn who else got a signal, so an idle shell in the
 /// same group shows it: the signal ends that shell. On Windows, Ctrl-C and the closing of the
 /// window always reach all processes of the console, so no shell is needed.
+///
+/// One shell serves a series of commands.
 public final class GroupSignal implements AutoCloseable {
-  /// Only SIGINT, SIGTERM and SIGHUP end the shell, or the end of its input.
+  /// Only SIGINT, SIGTERM and SIGHUP end the shell, or the end of its input. It answers each line.
   private static final List<String> IDLE =
       List.of(
           "/bin/sh",
           "-c",
-          "trap '' QUIT USR1 USR2 ALRM TSTP TTIN TTOU; read -r _",
+          "trap '' QUIT USR1 USR2 ALRM TSTP TTIN TTOU; while read -r _; do echo; done",
           "raftctl-signals");
 
   /// The sender may signal the processes one after the other.
@@ -37,20 +39,21 @@ public final class GroupSignal implements AutoCloseable {
 
   private record End(int exitCode, long nanos) {}
 
-  /// Null on Windows.
-  private final @Nullable Process shell;
+  /// Null on Windows, and before the first command.
+  private volatile @Nullable Process shell;
 
-  private final CompletableFuture<End> end;
+  private volatile CompletableFuture<End> end = CompletableFuture.completedFuture(new End(0, 0));
 
-  public GroupSignal() throws IOException {
-    if (OperatingSystem.WINDOWS.isCurrent()) {
-      shell = null;
-      end = CompletableFuture.completedFuture(new End(0, 0));
+  /// Call this before each command. It starts the shell, unless that still runs.
+  public void watch() throws IOException {
+    if (OperatingSystem.WINDOWS.isCurrent() || !end.isDone()) {
       return;
     }
-    shell = new UserProgram(IDLE, Map.of(), Path.of("")).startWithPipes();
-    shell.getErrorStream().close();
-    end = shell.onExit().thenApply(ended -> new End(ended.exitValue(), System.nanoTime()));
+    close();
+    Process started = new UserProgram(IDLE, Map.of(), Path.of("")).startWithPipes();
+    shell = started;
+    end = started.onExit().thenApply(ended -> new End(ended.exitValue(), System.nanoTime()));
+    started.getErrorStream().close();
   }
 
   /// Tells which processes have just got a signal and do not ignore it. None has if the signal was
@@ -69,16 +72,23 @@ public final class GroupSignal implements AutoCloseable {
                 == 0;
   }
 
-  /// Stops waiting for a signal, and returns whether the group has just got one.
-  public boolean finish() {
-    try {
-      if (shell != null) {
-        shell.getOutputStream().close();
-      }
-    } catch (IOException e) {
-      // The shell has ended.
+  /// Whether the group has just got a signal. It does not wait for one.
+  public boolean hasArrived() {
+    return !answers() && hasJustArrived();
+  }
+
+  private boolean answers() {
+    Process asked = shell;
+    if (asked == null) {
+      return false;
     }
-    return hasJustArrived();
+    try {
+      asked.getOutputStream().write('\n');
+      asked.getOutputStream().flush();
+      return asked.getInputStream().read() >= 0;
+    } catch (IOException e) {
+      return false; // The shell has ended.
+    }
   }
 
   private boolean hasJustArrived() {
@@ -91,8 +101,9 @@ public final class GroupSignal implements AutoCloseable {
 
   @Override
   public void close() {
-    if (shell != null) {
-      shell.destroyForcibly();
+    Process running = shell;
+    if (running != null) {
+      running.destroyForcibly();
     }
   }
 }

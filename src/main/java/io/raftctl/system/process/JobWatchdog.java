@@ -49,6 +49,17 @@ final class JobWatchdog implements Watchdog {
   }
 
   @Override
+  public void guardAll(CommandMark mark) {
+    // The job has them.
+  }
+
+  /// No process can leave a job.
+  @Override
+  public boolean release() {
+    return false;
+  }
+
+  @Override
   public synchronized void close() {
     if (job != 0 && setLimits(0)) {
       Win32.call("CloseHandle", job);

@@ -11,18 +11,19 @@ public interface Watchdog extends AutoCloseable {
 
   /// A watchdog that sends a signal to the guarded process. On Windows it can only kill.
   static Watchdog sending(Signal signal) throws IOException {
-    return OperatingSystem.WINDOWS.isCurrent() ? new JobWatchdog() : new ShellWatchdog(signal, "");
+    return OperatingSystem.WINDOWS.isCurrent() ? new JobWatchdog() : new ShellWatchdog(signal);
   }
 
-  /// A watchdog that kills the guarded process, and all that it has started.
-  static Watchdog killingAll(CommandMark mark) throws IOException {
-    return OperatingSystem.WINDOWS.isCurrent()
-        ? new JobWatchdog()
-        : new ShellWatchdog(Signal.KILL, mark.text());
-  }
+  /// Adds all processes with this mark, also future ones. They are killed.
+  void guardAll(CommandMark mark);
 
-  /// Names the process to guard, once.
+  /// Names the process to guard.
   void guard(long pid);
+
+  /// Stops guarding, so that the watchdog can serve another command.
+  ///
+  /// @return false if it cannot serve another one
+  boolean release();
 
   /// Ends the watchdog without an effect on the guarded process. Repeating it is safe.
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.cli.terminal.Console;
+import io.raftctl.system.process.GroupSignal;
 import io.raftctl.testing.Await;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -12,11 +13,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommandRunTest {
   @TempDir private Path folder;
+  @AutoClose private final GroupSignal groupSignal = new GroupSignal();
+  private final CommandRun run = new CommandRun(CommandRun.GRACE, groupSignal);
 
   /// The signal ends the shell at once, but the program that it runs cleans up first.
   @Test
@@ -24,7 +28,6 @@ class CommandRunTest {
     String program =
         "exec 2>/dev/null; trap 'sleep 0.5; touch clean; exit' TERM; touch ready;"
             + " while :; do sleep 0.05; done";
-    CommandRun run = new CommandRun();
     run.start(
         List.of("sh", "-c", "sh -c \"$PROGRAM\"; true"), Map.of("PROGRAM", program), console());
     Await.until("the program runs", () -> Files.exists(folder.resolve("ready")));
@@ -39,7 +42,6 @@ class CommandRunTest {
   /// A signal may free the lock just before the command would start.
   @Test
   void commandDoesNotStartAfterTheEnd() {
-    CommandRun run = new CommandRun();
     run.end();
     assertThatThrownBy(() -> run.start(List.of("true"), Map.of(), console()))
         .hasMessageContaining("the command was not run");
@@ -49,7 +51,6 @@ class CommandRunTest {
   void scriptWithoutAnInterpreterLineRunsInTheShell() throws Exception {
     Path script = Files.writeString(folder.resolve("job"), "exit $1\n");
     Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
-    CommandRun run = new CommandRun();
     run.start(List.of("./job", "7"), Map.of(), console());
     assertThat(run.awaitEnd()).isEqualTo(7);
   }

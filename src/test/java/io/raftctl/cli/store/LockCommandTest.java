@@ -458,8 +458,8 @@ class LockCommandTest {
     StoreClient client =
         new StoreClient(new ClusterClient(endpoints, Duration.ofSeconds(10), new ClientSession()));
     Candidate candidate = new Candidate("k", Bytes.EMPTY, Duration.ofSeconds(10), client);
-    GuardedCommand guarded =
-        new GuardedCommand(candidate, new OnLost(true, null), CommandRun.GRACE);
+    CommandGuard guard = new CommandGuard(OnLost.KILLING, CommandRun.GRACE);
+    GuardedCommand guarded = new GuardedCommand(candidate, guard);
     String program =
         "exec 2>/dev/null; trap 'sleep 0.5; touch k-clean; exit' TERM; touch k;"
             + " while :; do sleep 0.05; done";
@@ -473,6 +473,7 @@ class LockCommandTest {
     assertThat(keys("k/")).isEmpty();
     hook.get();
     guarded.close(); // Removes its shutdown hook.
+    guard.close();
   }
 
   /// `lock` uses this exit code for a lost lock.

@@ -103,6 +103,30 @@ class WorkerEndToEndTest {
   }
 
   @Test
+  void killedWorkerEndsItsJobButNotTheDaemonOfAnEarlierOne() throws Exception {
+    startWorker(
+        "--follow",
+        """
+        sleep 600 &
+        echo $! >"pid${RAFTCTL_JOB_KEY#jobs/}"
+        [ "$RAFTCTL_JOB_KEY" = jobs/1 ] || { touch runs; wait; }
+        """);
+    ProcessHandle daemon = process("pid1");
+    ProcessHandle child = process("pid2");
+
+    worker.destroyForcibly();
+
+    Await.until("the job has ended", () -> child.info().command().isEmpty());
+    assertThat(daemon.info().command()).isPresent();
+    daemon.destroy();
+  }
+
+  private ProcessHandle process(String file) throws IOException {
+    long pid = Long.parseLong(Files.readString(folder.resolve(file)).strip());
+    return ProcessHandle.of(pid).orElseThrow();
+  }
+
+  @Test
   void workerOutlastsAnOutage() throws Exception {
     startWorker("--follow --timeout 1s", "touch runs; echo $RAFTCTL_JOB_KEY >>done");
     Await.until("the queue is empty", () -> jobs().isEmpty());
