@@ -224,7 +224,9 @@ public final class Raftctl {
         spec.name() + ": unknown option '" + unknown + "'",
         OTHER_OUTPUT_OPTIONS.contains(option) && isOption(spec, "-o")
             ? "use -o json for JSON"
-            : Nearest.hint(option, optionNames(spec), other));
+            : option.equals("--stale") && isOption(spec, "--consistency")
+                ? "use --consistency stale"
+                : Nearest.hint(option, optionNames(spec), other));
   }
 
   /// Runs a command whose arguments were parsed. Any unchecked exception except a

@@ -383,7 +383,12 @@ public final class FileDisk implements Disk, AutoCloseable {
     try {
       FileLock held = channel.tryLock(LOCK_START, LOCK_BYTES, false);
       if (held == null) {
-        throw inUse(directory, holder(channel));
+        // Only a node locks it exclusively, and writes its process id.
+        throw channel.tryLock(LOCK_START, LOCK_BYTES, true) == null
+            ? inUse(directory, holder(channel))
+            : new StorageException(
+                "data directory " + directory + " is being read by a command such as 'recover'",
+                "wait until it has ended");
       }
       // The file may belong to another program: LevelDB, for example, has one of this name. Nothing
       // has been written to it yet.

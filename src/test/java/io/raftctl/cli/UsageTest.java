@@ -43,6 +43,7 @@ class UsageTest {
         "attach                | unknown command 'attach'; did you mean 'local-cluster attach'?",
         "get k --json          | get: unknown option '--json'; use -o json for JSON",
         "get k --write-out=json | get: unknown option '--write-out=json'; use -o json for JSON",
+        "get k --stale         | get: unknown option '--stale'; use --consistency stale",
         "get k --timout=5s     | get: unknown option '--timout=5s'; did you mean '--timeout'?",
         "-o json               | the command is missing",
         "--prefix get k        | only client options, such as -e, may come before",

@@ -281,6 +281,15 @@ final class FileDiskTest {
     FileDisk.open(temporary).close();
   }
 
+  @Test
+  void readerIsNotTakenForTheLastNode() throws Exception {
+    FileDisk.open(temporary).close();
+    try (FileDisk disk = FileDisk.openForReading(temporary)) {
+      disk.lockAgainstNodes();
+      assertThat(openInAnotherProcess().out()).contains("is being read by").doesNotContain("pid");
+    }
+  }
+
   /// `/dev/full` can be locked, but refuses each write like a full disk.
   @Test
   @NeedsDevFull

@@ -75,7 +75,7 @@ public final class GetCommand extends Subcommand {
     Exit code 1: no such key or revision. With CMD, get is a worker for a queue (docs/use/queue.md).
     Examples:
       value=$(raftctl get greeting) || echo 'no greeting'
-      raftctl put jobs/1 resize && raftctl get jobs/ --prefix --take --until-empty -- cat
+      raftctl get jobs/ --prefix --take --until-empty --max-attempts 5 -- cat
     """;
   }
 

@@ -21,7 +21,8 @@ public final class OutdatedDirectory {
       "start it with its current directory, or add --rejoin, which keeps these files aside";
 
   public static final String ADVICE_IF_DIVERGED =
-      "its files may have the only copy of some writes; add --rejoin, which keeps them aside";
+      "its files may have the only copy of some writes; add --rejoin, which keeps them aside, or"
+          + " make a new cluster of them with 'raftctl recover'";
 
   private static final String MARK = DataDirectory.OUTDATED;
   private static final String SECOND_CLUSTER = "second cluster\n";
