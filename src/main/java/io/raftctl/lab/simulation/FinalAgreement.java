@@ -90,7 +90,8 @@ final class FinalAgreement {
       world.coverage().reach(Mark.ENTRY_LOST);
       return true;
     }
-    return world.machines().stream().anyMatch(it -> it.lostDisk() || staysWithoutTerm(it));
+    return world.machines().stream().anyMatch(it -> it.lostDisk() || staysWithoutTerm(it))
+        || running().anyMatch(it -> world.safety().cannotRepair(it.id(), it.members()));
   }
 
   /// Whether the node waits for the term of one that cannot report it.

@@ -226,7 +226,13 @@ public final class Safety {
   /// Whether a node that is not removed has an entry of which no member holds an intact copy.
   public boolean hasLostEntry() {
     return disks.keySet().stream()
-        .anyMatch(node -> !members().removed().contains(node) && knowsLostEntry(node));
+        .anyMatch(node -> !members().removed().contains(node) && knowsLostEntry(node, _ -> true));
+  }
+
+  /// Whether a node has a damaged entry of which none of these members holds an intact copy. It
+  /// cannot ask other nodes, for example if the entry that has added them is damaged too.
+  public boolean cannotRepair(NodeId node, Configuration members) {
+    return knowsLostEntry(node, members::contains);
   }
 
   /// Whether a node can get a majority in spite of damaged disks. Voters do not count if they have
@@ -240,19 +246,19 @@ public final class Safety {
     Predicate<NodeId> counts =
         node ->
             members.hasTrustedIncarnation(node)
-                && !knowsLostEntry(node)
+                && !cannotRepair(node, members)
                 && !disk(node).lacksSnapshot()
                 && !lostDisks.contains(node);
     return counts.test(candidate) && members.hasQuorum(counts.and(isNotAhead));
   }
 
-  private boolean knowsLostEntry(NodeId node) {
-    return disk(node).rotten().stream().anyMatch(this::isLost);
+  private boolean knowsLostEntry(NodeId node, Predicate<NodeId> isAsked) {
+    return disk(node).rotten().stream().anyMatch(id -> isLost(id, isAsked));
   }
 
-  private boolean isLost(EntryId id) {
+  private boolean isLost(EntryId id, Predicate<NodeId> isAsked) {
     return disks.entrySet().stream()
-        .filter(disk -> !members().removed().contains(disk.getKey()))
+        .filter(disk -> isAsked.test(disk.getKey()) && !members().removed().contains(disk.getKey()))
         .noneMatch(disk -> disk.getValue().holdsWhole(id));
   }
 
