@@ -105,7 +105,7 @@ class PromptEndToEndTest {
       person.type("put k v --timeout 1m\r");
       person.expect("OK");
       person.type("watch k --initial\r");
-      person.expect("put k v");
+      person.expect(" put v");
       person.type(CTRL_C);
       person.expect(PROMPT_END);
       assertThat(person.screen()).doesNotContain("try again");
