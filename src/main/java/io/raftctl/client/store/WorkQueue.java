@@ -4,6 +4,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.store.logic.AttemptNote;
+import io.raftctl.client.store.logic.ClaimChain;
 import io.raftctl.client.store.logic.JobAttempt;
 import io.raftctl.client.store.logic.JobClaim;
 import io.raftctl.store.request.KeyRange;
@@ -16,14 +17,13 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One worker's requests for the jobs of a queue. Each makes at least one attempt, and waits for a
 /// free job until the deadline.
 public final class WorkQueue implements AutoCloseable {
   /// Workers that compete for the first job try the next ones without another search.
-  private static final int CLAIMS_PER_SEARCH = 8;
+  private static final int CLAIMS_PER_SEARCH = 16;
 
   private final StoreClient store;
   private final KeyRange keys;
@@ -40,6 +40,10 @@ public final class WorkQueue implements AutoCloseable {
   private long grantedNoteLease;
 
   private @Nullable EarlyRead<List<JobClaim>> earlySearch;
+
+  /// The length of the next [ClaimChain]. It shrinks while this worker gets the first job.
+  private int claimsAtOnce = 1;
+
   private boolean endsWhenEmpty;
   private Consumer<ClusterException> outages = _ -> {};
 
@@ -64,7 +68,7 @@ public final class WorkQueue implements AutoCloseable {
   /// Deletes the first free job, and returns it. No other client gets the same one. Null if the
   /// time is over, or after [#cancel].
   public @Nullable KeyValue take() throws InterruptedException {
-    return claimNext(this::delete);
+    return claimNext(this::deleteFirst);
   }
 
   /// Locks the next free job, which stays in the queue until its attempt ends. Null if the wait is
@@ -72,7 +76,7 @@ public final class WorkQueue implements AutoCloseable {
   ///
   /// @param ttl the time after which the job is free again if this process is gone
   public @Nullable HeldJob hold(Duration ttl, String host) throws InterruptedException {
-    return claimNext(job -> lock(job, ttl, host));
+    return claimNext(jobs -> lockFirst(jobs, ttl, host));
   }
 
   /// Begins the search of the next [#hold], while the caller ends the current attempt.
@@ -95,20 +99,14 @@ public final class WorkQueue implements AutoCloseable {
     return finder.hasHeldJob();
   }
 
-  /// @param claim returns null if another worker was faster
-  private <T> @Nullable T claimNext(Function<JobClaim, @Nullable T> claim)
+  /// @param claim returns null if other workers were faster
+  private <T> @Nullable T claimNext(Function<List<JobClaim>, @Nullable T> claim)
       throws InterruptedException {
     boolean isInOutage = false;
     while (!wait.isCancelled()) {
       try {
         List<JobClaim> jobs = search();
         isInOutage = false;
-        for (JobClaim job : jobs.subList(0, Math.min(jobs.size(), CLAIMS_PER_SEARCH))) {
-          T claimed = wait.isCancelled() ? null : claim.apply(job);
-          if (claimed != null) {
-            return claimed;
-          }
-        }
         if (jobs.isEmpty()) {
           close();
           if (wait.isOver() || (endsWhenEmpty && !finder.hasHeldJob())) {
@@ -117,6 +115,11 @@ public final class WorkQueue implements AutoCloseable {
           // The end of a lock frees a job too.
           var _ = wait.awaitChange(finder.revision() + 1, _ -> true);
           series = store.series();
+        } else if (!wait.isCancelled()) {
+          T claimed = claim.apply(jobs.subList(0, Math.min(jobs.size(), CLAIMS_PER_SEARCH)));
+          if (claimed != null) {
+            return claimed;
+          }
         }
       } catch (ClusterException e) {
         wait.pauseOrGiveUp(e);
@@ -137,51 +140,63 @@ public final class WorkQueue implements AutoCloseable {
     return jobs.isEmpty() ? finder.find(series) : jobs;
   }
 
+  /// The job with its value; empty if it was deleted.
   private static List<KeyValue> read(JobClaim job, StoreClient client) {
     return client.range(Request.Range.of(KeyRange.key(job.key())), false);
   }
 
-  /// The job with its value; null if it has the revision of none of these claims.
-  private static @Nullable KeyValue matching(List<KeyValue> found, JobClaim... claims) {
-    return found.stream()
-        .filter(job -> Stream.of(claims).anyMatch(it -> it.revision() == job.modRevision()))
-        .findFirst()
-        .orElse(null);
+  private @Nullable KeyValue deleteFirst(List<JobClaim> jobs) {
+    KeyValue taken = null;
+    for (int i = 0; taken == null && i < jobs.size() && !wait.isCancelled(); i++) {
+      taken = delete(jobs.get(i));
+    }
+    return taken;
   }
 
   /// A retry gets the reply of the first attempt, so the client knows whether it has won.
   private @Nullable KeyValue delete(JobClaim job) {
-    KeyValue whole = matching(read(job, series), job);
+    List<KeyValue> found = read(job, series);
     try {
-      return whole != null && write(job.delete(), series).succeeded() ? whole : null;
+      return job.matches(found) && write(job.delete(), series).succeeded()
+          ? found.getFirst()
+          : null;
     } catch (ClusterException e) {
       throw e.after("taking '%s' of revision %d: ".formatted(job.key(), job.revision()));
     }
   }
 
-  private @Nullable HeldJob lock(JobClaim job, Duration ttl, String host) {
+  private @Nullable HeldJob lockFirst(List<JobClaim> jobs, Duration ttl, String host) {
     if (lease == null || !lease.isUsable()) {
       lease = new RenewedLease(ttl, store, series);
       grantedNoteLease = 0; // Somebody may have revoked both.
     }
     RenewedLease own = lease;
     StoreClient client = series;
+    JobClaim first = jobs.getFirst();
     // The claim does not return the value, which the nodes would then keep for retries.
-    EarlyRead<List<KeyValue>> value = new EarlyRead<>(() -> read(job, client));
+    EarlyRead<List<KeyValue>> early =
+        claimsAtOnce == 1 ? new EarlyRead<>(() -> read(first, client)) : null;
     try {
-      JobAttempt attempt = job.attempt(write(job.hold(own.id(), host), series), own.id(), host);
+      ClaimChain chain =
+          new ClaimChain(jobs.subList(0, Math.min(jobs.size(), claimsAtOnce)), own.id(), host);
+      JobAttempt attempt = chain.attempt(write(chain.request(), series));
+      boolean hasFirst = attempt != null && attempt.claim().key().equals(first.key());
+      claimsAtOnce = hasFirst ? Math.max(1, claimsAtOnce / 2) : CLAIMS_PER_SEARCH;
       if (attempt == null) {
         return null;
       }
-      KeyValue whole = matching(value.get(), job, attempt.claim());
-      if (whole == null || own.isLost()) {
+      JobClaim job = attempt.claim();
+      List<KeyValue> found = early == null ? read(job, series) : early.get();
+      // An early read may have come before the claim.
+      boolean isUnchanged = job.matches(found) || (hasFirst && first.matches(found));
+      if (!isUnchanged || own.isLost()) {
         own.revoke();
         return null;
       }
       Candidate lock = new Candidate(job.key(), own, attempt.claim().revision(), store);
       Request.LeaseGrant ofNotes =
           AttemptNote.lease(keys, LocalDate.now(ZoneOffset.UTC).toEpochDay());
-      return new HeldJob(whole, attempt, lock, series, () -> grant(ofNotes));
+      return new HeldJob(found.getFirst(), attempt, lock, series, () -> grant(ofNotes));
     } catch (ClusterException e) {
       throw own.abandonAfter(e);
     }

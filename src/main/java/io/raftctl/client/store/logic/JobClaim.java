@@ -18,6 +18,11 @@ public record JobClaim(Bytes key, long revision, @Nullable Bytes note) {
     return new JobClaim(job.key(), job.modRevision(), null);
   }
 
+  /// Whether a read has found the job at this revision.
+  public boolean matches(List<KeyValue> found) {
+    return !found.isEmpty() && found.getFirst().modRevision() == revision;
+  }
+
   public Request.Txn delete() {
     // A user who takes a single key may have the permission for no other one.
     return ifUnchanged(note == null ? deletion().subList(0, 1) : deletion(), List.of());
@@ -41,7 +46,7 @@ public record JobClaim(Bytes key, long revision, @Nullable Bytes note) {
 
   /// Takes the lock that has the job's name, which a [JobSearch] must have found free. It also puts
   /// the job again, so the job's revision is the lock's fence. A note that counts is put again too.
-  public Request.Txn hold(long lease, String host) {
+  Request.Txn hold(long lease, String host, List<Request.Operation> otherwise) {
     List<Request.Operation> operations = new ArrayList<>();
     operations.add(Request.Range.of(AttemptNote.keys(key)));
     operations.add(putAgain(key));
@@ -50,15 +55,12 @@ public record JobClaim(Bytes key, long revision, @Nullable Bytes note) {
       Request.Compare counts = compare(note, Request.Relation.GREATER, revision - 1);
       operations.add(new Request.Txn(List.of(counts), List.of(putAgain(note)), List.of()));
     }
-    return ifUnchanged(operations, List.of());
+    return ifUnchanged(operations, otherwise);
   }
 
-  /// The attempt that begins with the result of [#hold]; null if another worker was faster.
-  public @Nullable JobAttempt attempt(Result.Txn held, long lease, String host) {
-    if (!held.succeeded()) {
-      return null;
-    }
-    List<KeyValue> notes = ((Result.Range) held.results().getFirst()).pairs();
+  /// The attempt that begins with the results of a successful [#hold].
+  JobAttempt attempt(List<Result> results, long heldRevision, long lease, String host) {
+    List<KeyValue> notes = ((Result.Range) results.getFirst()).pairs();
     AttemptNote last =
         notes.stream()
             .filter(it -> it.modRevision() >= revision)
@@ -66,7 +68,7 @@ public record JobClaim(Bytes key, long revision, @Nullable Bytes note) {
             .map(AttemptNote::of)
             .orElse(AttemptNote.NONE);
     return new JobAttempt(
-        new JobClaim(key, held.revision(), null),
+        new JobClaim(key, heldRevision, null),
         lease,
         host,
         last,

@@ -1,6 +1,7 @@
 package io.raftctl.lab.simulation.client;
 
 import io.raftctl.client.store.logic.AttemptNote;
+import io.raftctl.client.store.logic.ClaimChain;
 import io.raftctl.client.store.logic.JobAttempt;
 import io.raftctl.client.store.logic.JobClaim;
 import io.raftctl.client.store.logic.JobSearch;
@@ -9,13 +10,14 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
 /// A shell loop around `raftctl get --take -- CMD`, with a new process for each job. The production
-/// [JobSearch], [JobClaim], [JobAttempt] and [RetryPolicy] decide.
+/// [JobSearch], [ClaimChain], [JobAttempt] and [RetryPolicy] decide.
 final class SimulatedWorker {
   static final RetryPolicy RETRIES =
       new RetryPolicy(Duration.ofSeconds(2), 1, 2, Bytes.of("failed/"));
@@ -106,8 +108,8 @@ final class SimulatedWorker {
 
     private void read(JobSearch search) {
       Request.Range next = search.nextPage();
-      JobClaim job = search.jobs().stream().findFirst().orElse(null);
-      if (holder.isOver() || (next == null && job == null)) {
+      List<JobClaim> jobs = search.jobs();
+      if (holder.isOver() || (next == null && jobs.isEmpty())) {
         holder.close(false);
       } else if (next != null) {
         holder.read(
@@ -117,16 +119,16 @@ final class SimulatedWorker {
               read(search);
             },
             () -> holder.close(false));
-      } else if (job != null) {
-        holder.grant(() -> claim(job));
+      } else {
+        holder.grant(() -> claim(new ClaimChain(jobs, holder.lease(), HOST)));
       }
     }
 
-    private void claim(JobClaim job) {
+    private void claim(ClaimChain chain) {
       submit(
-          job.hold(holder.lease(), HOST),
+          chain.request(),
           result -> {
-            JobAttempt attempt = job.attempt((Result.Txn) result, holder.lease(), HOST);
+            JobAttempt attempt = chain.attempt((Result.Txn) result);
             if (attempt == null) {
               holder.close(true);
             } else if (RETRIES.isLast(attempt.last().attempts())) {
