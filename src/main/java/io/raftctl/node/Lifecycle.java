@@ -83,10 +83,13 @@ public record Lifecycle(State state, State reached) {
   }
 
   /// The node has read its directory.
-  Lifecycle loaded(NodeStatus first, NodeIdentity own) {
+  ///
+  /// @param hasAccessCopy false if it has never caught up, so its users may be only in the log
+  Lifecycle loaded(NodeStatus first, NodeIdentity own, boolean hasAccessCopy) {
     boolean isRestored = !own.cluster().isFounded() && !own.cluster().isEmpty();
     // The entry that records the directory may be among the corrupt ones.
-    boolean hasOwnData = own.isRecorded() || isRestored || first.obstacles().damage().any();
+    boolean mayBeRecorded = own.isRecorded() || first.obstacles().damage().any();
+    boolean hasOwnData = isRestored || (mayBeRecorded && hasAccessCopy);
     return advance(hasOwnData ? State.CATCHING_UP : withoutOwnData(first));
   }
 

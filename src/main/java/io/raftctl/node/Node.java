@@ -76,16 +76,19 @@ public class Node {
   private final Queue<Runnable> afterTurn = new ConcurrentLinkedQueue<>();
   private final NodeClock clock;
   private final AccessTable copy;
+  private final boolean hasCopy;
   private volatile NodeStatus status;
   private volatile @Nullable Parts parts;
   private volatile Runnable onCorruptValue = () -> {};
 
-  /// @param copy the tokens and users that the node knew before its start
-  public Node(NodeId id, NodeClock clock, AccessTable copy) {
+  /// @param copy the tokens and users that the node knew before its start; null if it has never
+  ///   caught up
+  public Node(NodeId id, NodeClock clock, @Nullable AccessTable copy) {
     this.status = NodeStatus.starting(id);
     this.clock = clock;
     this.counters = new NodeCounters(clock);
-    this.copy = copy;
+    this.copy = Objects.requireNonNullElse(copy, AccessTable.EMPTY);
+    this.hasCopy = copy != null;
     this.duties = new Duties(clock);
     duties.add(counters.pauses()::report);
     duties.add(counters.progress()::committing);
@@ -104,7 +107,7 @@ public class Node {
   public void begin(Parts started, NodeStatus first) {
     status = first;
     parts = started;
-    lifecycle.updateAndGet(now -> now.loaded(first, started.loop.identity()));
+    lifecycle.updateAndGet(now -> now.loaded(first, started.loop.identity(), hasCopy));
   }
 
   private Parts parts() {

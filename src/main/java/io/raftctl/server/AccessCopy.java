@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// Keeps the [AccessFile] of a node up to date, once the cluster has users. The loop's thread calls
-/// it, and another thread writes.
+/// Keeps the [AccessFile] of a node up to date, once the node has caught up. The loop's thread
+/// calls it, and another thread writes.
 final class AccessCopy {
   private static final long RETRY_MILLIS = 1000;
 
@@ -17,7 +17,7 @@ final class AccessCopy {
   private final Node node;
   private final RateLimitedLog log;
   private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
-  private volatile long writtenAt;
+  private volatile long writtenAt = -1;
 
   AccessCopy(AccessFile file, Node node, Consumer<String> log) {
     this.file = file;
@@ -26,21 +26,23 @@ final class AccessCopy {
   }
 
   void turned() {
-    AccessTable now = node.access();
-    if (now.users().isUsed()
-        && now.changedAt() != writtenAt
-        && node.lifecycle().hasCaughtUp()
-        && writing.isDone()) {
+    AccessTable known = node.access();
+    AccessTable now = known.users().isUsed() ? known : AccessTable.EMPTY;
+    if (now.changedAt() != writtenAt && node.lifecycle().hasCaughtUp() && writing.isDone()) {
       writing = CompletableFuture.runAsync(() -> write(now), Thread::startVirtualThread);
     }
   }
 
   private void write(AccessTable table) {
     try {
-      file.write(table);
+      if (table.users().isUsed() || !file.exists()) {
+        file.write(table);
+      }
       writtenAt = table.changedAt();
     } catch (IOException e) {
-      log.log("cannot copy the users into " + file.directory() + ": " + e.getMessage());
+      if (table.users().isUsed()) {
+        log.log("cannot copy the users into " + file.directory() + ": " + e.getMessage());
+      }
       LockSupport.parkNanos(RETRY_MILLIS * 1_000_000);
     }
   }

@@ -21,7 +21,8 @@ import org.pcollections.TreePMap;
 /// The copy of the [AccessTable] in a data directory, in [AccessFormat] with a CRC-32C (8 bytes).
 ///
 /// A node that starts applies its log only once it has a leader. Until then it would not know that
-/// Auth is on, so it admits clients by this copy.
+/// Auth is on, so it admits clients by this copy. Without users, the copy is an empty table. It
+/// shows that the node has caught up before, and found none.
 ///
 /// The file `node-token` beside it lets the owner of the directory send requests as a node.
 public final class AccessFile {
@@ -47,9 +48,13 @@ public final class AccessFile {
     return directory.resolve("access");
   }
 
+  boolean exists() {
+    return Files.exists(file());
+  }
+
   /// The empty table if there is no copy.
   AccessTable read() {
-    if (!Files.exists(file())) {
+    if (!exists()) {
       return AccessTable.EMPTY;
     }
     try {
@@ -70,6 +75,9 @@ public final class AccessFile {
       AccessFormat.write(table, out);
       out.writeLong(checksum.getValue());
       replacement.finishDurably();
+    }
+    if (!table.users().isUsed()) {
+      return;
     }
     try (FileReplacement replacement = FileReplacement.of(directory.resolve("node-token"))) {
       replacement.content().write(Objects.toString(table.users().nodeToken(), "").getBytes(UTF_8));

@@ -158,7 +158,8 @@ public final class NodeServer implements AutoCloseable {
             : new ExecMachine(exec, log::warn);
     MachineFaults faults = settings.experiments().faults() ? new MachineFaults() : null;
     NodeClock clock = faults == null ? NodeClock.SYSTEM : faults.clock();
-    Node node = new Node(settings.id(), clock, new AccessFile(settings.data()).read());
+    AccessFile access = new AccessFile(settings.data());
+    Node node = new Node(settings.id(), clock, access.exists() ? access.read() : null);
     NodeStarter starter = new DiskNodeStarter(node, settings, faults, machine);
     return serve(settings, node, machine, faults, starter, pages, log);
   }

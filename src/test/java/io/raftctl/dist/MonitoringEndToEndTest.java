@@ -214,19 +214,18 @@ class MonitoringEndToEndTest {
     awaitData(
         "ALERTS{alertname='RaftctlFollowerLags',alertstate='firing',peer='m" + follower + "'}");
 
-    int[] round = {0};
-    Await.until(
-        "the alert about memory fires",
-        () -> {
-          String value = "x".repeat(250); // A longer value would be on the disk.
-          var _ =
-              client.submit(
-                  IntStream.range(0, 10_000)
-                      .mapToObj(i -> "put k%d.%d %s\n".formatted(round[0], i, value))
-                      .collect(Collectors.joining()));
-          round[0]++;
-          return hasData("ALERTS{alertname='RaftctlMemoryShort',alertstate='firing'}");
-        });
+    String value = "x".repeat(250); // A longer value would be on the disk.
+    String alert = "ALERTS{alertname='RaftctlMemoryShort',alertstate='firing'}";
+    // Fifty rounds have as many bytes as the heap.
+    for (int round = 0; round < 50 && !hasData(alert); round++) {
+      String prefix = "put k" + round + ".";
+      var _ =
+          client.submit(
+              IntStream.range(0, 10_000)
+                  .mapToObj(i -> prefix + i + " " + value + "\n")
+                  .collect(Collectors.joining()));
+    }
+    awaitData(alert);
 
     members.kill(other);
     awaitAlert("RaftctlNoLeader");

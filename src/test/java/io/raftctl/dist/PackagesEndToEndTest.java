@@ -38,8 +38,8 @@ class PackagesEndToEndTest {
   private static final String SESSION =
       CACHE_REQUIRED
           + "raftctl local-cluster --name packaged -n 2 --tls --ephemeral <<'END'\n"
-          + "put greeting hello\n"
-          + "get greeting\n"
+          + "put greeting hello --timeout 1m\n"
+          + "get greeting --timeout 1m\n"
           + "END\n";
 
   @TempDir Path temp;

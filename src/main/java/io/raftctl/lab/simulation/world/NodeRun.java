@@ -344,7 +344,9 @@ public final class NodeRun implements AutoCloseable {
       throw e;
     }
     invariants.checkReadiness(served.lifecycle(), world.safety().members());
-    node.saveAccess(served.lifecycle().hasCaughtUp() ? served.access() : node.accessCopy());
+    if (served.lifecycle().hasCaughtUp()) {
+      node.saveAccess(served.access());
+    }
     if (more) {
       planTurn();
     }

@@ -15,7 +15,7 @@ final class ObservedNode extends Node {
   private final NodeRun run;
 
   ObservedNode(SimulatedNode machine, NodeRun run) {
-    super(machine.id(), machine.clock(), machine.accessCopy());
+    super(machine.id(), machine.clock(), machine.hasAccessCopy() ? machine.accessCopy() : null);
     this.machine = machine;
     this.run = run;
   }

@@ -60,6 +60,8 @@ public final class SimulatedNode {
   /// The tokens and users that the node keeps in a file of their own.
   private AccessTable accessCopy = AccessTable.EMPTY;
 
+  private boolean hasAccessCopy;
+
   private long incarnation;
 
   /// The newest version of the shared formats that the node records as a leader. With an old one,
@@ -120,7 +122,12 @@ public final class SimulatedNode {
     return accessCopy;
   }
 
+  boolean hasAccessCopy() {
+    return hasAccessCopy;
+  }
+
   void saveAccess(AccessTable table) {
+    hasAccessCopy = true;
     accessCopy = table;
   }
 
@@ -396,6 +403,7 @@ public final class SimulatedNode {
   /// Gives the stopped node another disk.
   void mount(SimulatedDisk other, long itsIncarnation) {
     accessCopy = AccessTable.EMPTY;
+    hasAccessCopy = false;
     options.forgetStored();
     disk = other;
     trouble.replaced(disk);

@@ -186,8 +186,8 @@ class LifecycleSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void emptyNodeShowsNoDataWhileItReceivesTheLogFromBeforeAuth(boolean restartsMeanwhile) {
+  @ValueSource(strings = {"never", "with some entries", "with its record"})
+  void emptyNodeShowsNoDataWhileItReceivesTheLogFromBeforeAuth(String restart) {
     start(Origin.FOUNDED);
     writeLongLog();
     for (UserChange change :
@@ -204,8 +204,11 @@ class LifecycleSimulationTest {
     loseDisk(lost);
     lost.directory().allowRejoin();
     lost.start();
-    if (restartsMeanwhile) {
+    if (!restart.equals("never")) {
       await(world, () -> lost.appliedIndex() > 1);
+      if (restart.equals("with its record")) {
+        await(world, () -> lost.members().isRecorded(lost.id(), lost.incarnation()));
+      }
       lost.stop();
       lost.start();
     }
