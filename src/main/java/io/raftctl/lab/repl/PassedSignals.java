@@ -54,6 +54,7 @@ public final class PassedSignals {
   ///
   /// @return what undoes it
   public static Runnable replaceEndingSignals(Runnable action) {
+    ProcessExit.keepExitCode(); // The action may still run when this process exits.
     Map<String, Object> before = new HashMap<>();
     for (String signal : List.of("INT", "TERM", "HUP")) {
       before.put(signal, Signals.register(signal, action));

@@ -126,6 +126,11 @@ public final class SimulatedNode {
     return hasAccessCopy;
   }
 
+  void deleteAccessCopy() {
+    accessCopy = AccessTable.EMPTY;
+    hasAccessCopy = false;
+  }
+
   void saveAccess(AccessTable table) {
     hasAccessCopy = true;
     accessCopy = table;
@@ -402,8 +407,7 @@ public final class SimulatedNode {
 
   /// Gives the stopped node another disk.
   void mount(SimulatedDisk other, long itsIncarnation) {
-    accessCopy = AccessTable.EMPTY;
-    hasAccessCopy = false;
+    deleteAccessCopy();
     options.forgetStored();
     disk = other;
     trouble.replaced(disk);

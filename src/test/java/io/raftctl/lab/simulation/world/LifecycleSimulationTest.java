@@ -186,7 +186,7 @@ class LifecycleSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"never", "with some entries", "with its record"})
+  @ValueSource(strings = {"never", "with some entries", "once it is ready"})
   void emptyNodeShowsNoDataWhileItReceivesTheLogFromBeforeAuth(String restart) {
     start(Origin.FOUNDED);
     writeLongLog();
@@ -206,10 +206,11 @@ class LifecycleSimulationTest {
     lost.start();
     if (!restart.equals("never")) {
       await(world, () -> lost.appliedIndex() > 1);
-      if (restart.equals("with its record")) {
-        await(world, () -> lost.members().isRecorded(lost.id(), lost.incarnation()));
+      if (restart.equals("once it is ready")) {
+        await(world, () -> isReady(lost));
       }
       lost.stop();
+      lost.deleteAccessCopy(); // A real node writes it a little later.
       lost.start();
     }
 
