@@ -94,14 +94,20 @@ final class FinalAgreement {
         || running().anyMatch(it -> world.safety().cannotRepair(it.id(), it.members()));
   }
 
-  /// Whether the node waits for the term of one that cannot report it.
+  /// Whether the node waits for the term of one that cannot report it. A node that has missed a
+  /// change of the members may need a leader first: it refuses a new directory, and its report does
+  /// not count while it records a removed node.
   private boolean staysWithoutTerm(SimulatedNode node) {
     Raft raft = node.raft();
     SortedSet<NodeId> awaited = raft == null ? null : raft.awaitedTerms();
     return awaited != null
         && awaited.stream()
             .map(world::node)
-            .anyMatch(it -> !it.running() || !it.remembers() || it.lostDisk());
+            .anyMatch(it ->
+                !it.running()
+                    || !it.remembers()
+                    || it.lostDisk()
+                    || !it.members().incarnations().equals(node.members().incarnations()));
   }
 
   /// Checks a cluster whose nodes are far apart: the leader must keep its role, and each member

@@ -54,6 +54,9 @@ public final class RecoveredCluster {
   /// @throws Violation if the new cluster lacks data of the node, or begins with a wrong term or
   ///   vote
   public void check(Disk disk, DurableModel model, Disk empty) {
+    if (hasTornEntry(disk, model)) {
+      return;
+    }
     EntryId base;
     try (Survivor survivor = Survivor.open(disk, 0)) {
       Violation.unless(
@@ -79,6 +82,16 @@ public final class RecoveredCluster {
     checkSnapshot(empty, base);
     if (base.index() > 1) {
       checkPointInTime(disk, base.index());
+    }
+  }
+
+  /// A power loss may tear an unsynced entry within a sector. That looks like damage, so an
+  /// operator has to give it up.
+  private static boolean hasTornEntry(Disk disk, DurableModel model) {
+    try (Inspection log = Inspection.open(disk, DataDirectory.identity(disk))) {
+      return log.damaged().stream().anyMatch(it -> it.id().index() > model.lastIndex());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
