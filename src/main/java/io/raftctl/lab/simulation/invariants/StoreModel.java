@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A simple model of the store's requests. From the first revision on, it keeps every version of
 /// every key, even after a compaction.
 ///
-/// It knows the requests that simulated clients send. Those have no inner transactions, and compare
-/// single keys.
+/// It knows the requests that simulated clients send. Their transactions compare single keys.
 public final class StoreModel {
   /// The estimated memory of an event without the previous key and value.
   private static final long EVENT_BYTES = 512;
@@ -183,9 +182,7 @@ public final class StoreModel {
         List<Result> results = new ArrayList<>();
         List<Request.Operation> branch = succeeded ? txn.success() : txn.failure();
         // A refused transaction changes nothing.
-        require(
-            branch.stream().allMatch(it -> leases.containsAll(it.attachedLeases())),
-            Code.LEASE_NOT_FOUND);
+        require(branch.stream().allMatch(this::hasLeases), Code.LEASE_NOT_FOUND);
         for (Request.Operation each : branch) {
           Result result = run(each);
           // As in etcd, an inner transaction has no revision.
@@ -197,6 +194,15 @@ public final class StoreModel {
         yield new Result.Txn(now(), succeeded, results);
       }
     };
+  }
+
+  /// Only the branches that run need their leases.
+  private boolean hasLeases(Request.Operation operation) {
+    if (operation instanceof Request.Txn txn) {
+      boolean succeeds = txn.compares().stream().allMatch(this::holds);
+      return (succeeds ? txn.success() : txn.failure()).stream().allMatch(this::hasLeases);
+    }
+    return leases.containsAll(operation.attachedLeases());
   }
 
   /// Answers a request that only reads.
