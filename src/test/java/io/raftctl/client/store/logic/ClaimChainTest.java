@@ -45,4 +45,22 @@ class ClaimChainTest {
     }
     assertThat(claim(jobs, 4)).isNull();
   }
+
+  @Test
+  void jobThatIsPutAgainBeginsWithItsFirstAttempt() throws Exception {
+    store.beginRevisions();
+    Bytes key = Bytes.of("q/1");
+    Request put = Request.Put.of(key, Bytes.EMPTY);
+    JobAttempt first = claim(List.of(new JobClaim(key, apply(put).revision(), null)), 1);
+    apply(new Request.LeaseGrant(9, 60));
+    apply(first.started(9));
+    apply(new Request.LeaseRevoke(1));
+
+    JobAttempt second = claim(List.of(first.claim()), 2);
+    apply(second.started(9));
+    apply(new Request.LeaseRevoke(2));
+    JobAttempt renewed = claim(List.of(new JobClaim(key, apply(put).revision(), null)), 3);
+
+    assertThat(List.of(first, second, renewed)).map(JobAttempt::number).containsExactly(1L, 2L, 1L);
+  }
 }
