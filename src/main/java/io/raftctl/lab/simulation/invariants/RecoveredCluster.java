@@ -54,11 +54,10 @@ public final class RecoveredCluster {
   /// @throws Violation if the new cluster lacks data of the node, or begins with a wrong term or
   ///   vote
   public void check(Disk disk, DurableModel model, Disk empty) {
-    if (hasTornEntry(disk, model)) {
-      return;
-    }
+    long torn = firstTornEntry(disk, model);
+    long end = torn == 0 ? Long.MAX_VALUE : torn;
     EntryId base;
-    try (Survivor survivor = Survivor.open(disk, 0)) {
+    try (Survivor survivor = Survivor.open(disk, torn)) {
       Violation.unless(
           survivor.last().index() >= model.lastIndex(),
           "durability: %s has entries up to %s, and %d were synced",
@@ -73,7 +72,7 @@ public final class RecoveredCluster {
         survivor.entries(entry -> checkEntry(log, entry));
       }
       Violation.unless(
-          Arrays.equals(store(disk, base, Long.MAX_VALUE), store(empty, base, Long.MAX_VALUE)),
+          Arrays.equals(store(disk, base, end), store(empty, base, Long.MAX_VALUE)),
           "recovery: the new cluster has another store than %s",
           disk);
     } catch (IOException e) {
@@ -87,9 +86,15 @@ public final class RecoveredCluster {
 
   /// A power loss may tear an unsynced entry within a sector. That looks like damage, so an
   /// operator has to give it up.
-  private static boolean hasTornEntry(Disk disk, DurableModel model) {
+  ///
+  /// @return its index; 0 if there is none
+  private static long firstTornEntry(Disk disk, DurableModel model) {
     try (Inspection log = Inspection.open(disk, DataDirectory.identity(disk))) {
-      return log.damaged().stream().anyMatch(it -> it.id().index() > model.lastIndex());
+      return log.damaged().stream()
+          .mapToLong(it -> it.id().index())
+          .filter(index -> index > model.lastIndex())
+          .min()
+          .orElse(0);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

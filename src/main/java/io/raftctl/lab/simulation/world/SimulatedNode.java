@@ -57,10 +57,8 @@ public final class SimulatedNode {
   private final DiskTrouble trouble;
   private int memoryPermille;
 
-  /// The tokens and users that the node keeps in a file of their own.
-  private AccessTable accessCopy = AccessTable.EMPTY;
-
-  private boolean hasAccessCopy;
+  /// The tokens and users that the node keeps in a file of their own; null without that file.
+  private @Nullable AccessTable accessCopy;
 
   private long incarnation;
 
@@ -119,20 +117,18 @@ public final class SimulatedNode {
   }
 
   public AccessTable accessCopy() {
-    return accessCopy;
+    return Objects.requireNonNullElse(accessCopy, AccessTable.EMPTY);
   }
 
   boolean hasAccessCopy() {
-    return hasAccessCopy;
+    return accessCopy != null;
   }
 
   void deleteAccessCopy() {
-    accessCopy = AccessTable.EMPTY;
-    hasAccessCopy = false;
+    accessCopy = null;
   }
 
   void saveAccess(AccessTable table) {
-    hasAccessCopy = true;
     accessCopy = table;
   }
 
