@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// `explain` may say that something is unknown, but nothing false. `PageAndExplainTest` shows that
 /// the web UI says the same.
 class ExplanationTruthTest {
-  private static final long[] SHORT_SEEDS = {1, 3, 1102};
+  private static final long[] SHORT_SEEDS = {1, 3, 1102, 90038, 90049};
   private static final long GAP_MICROS = 4_000_000;
   private static final long MEMBERSHIP_SEED = 9;
   private static final RunOptions MEMBERSHIP =
@@ -45,8 +45,12 @@ class ExplanationTruthTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void statementsAreTrue(long seed) {
-    check(TrueRun.of(seed, RunOptions.NONE));
-    assertThat(checked).contains("It leads the cluster", "It is committed, so");
+    TrueRun run = TrueRun.of(seed, RunOptions.NONE);
+    check(run);
+    // With all faults together, a cluster may never commit anything.
+    if (!run.moments.getLast().committed().isEmpty()) {
+      assertThat(checked).contains("It leads the cluster", "It is committed, so");
+    }
   }
 
   @Test

@@ -90,8 +90,10 @@ final class AboutNode {
 
   private static Sentence role(NodeId id, NodeState node, ClusterSummary cluster, long atMicros) {
     NodeRole role = node.role();
-    boolean votes = cluster.members().votes(id);
-    if (role == NodeRole.LEARNER || cluster.members().learners().contains(id)) {
+    // An unknown leader may have other members than the known logs, so the node's own vote counts.
+    boolean votes =
+        cluster.members().votes(id) || (!cluster.isCertainOfLeader() && node.members().votes(id));
+    if (role == NodeRole.LEARNER || (!votes && cluster.members().learners().contains(id))) {
       return say(votes ? "node.promoted" : "node.learner");
     }
     if (!votes) {

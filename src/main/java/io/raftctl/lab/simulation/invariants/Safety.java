@@ -475,7 +475,11 @@ public final class Safety {
     if (link.entry.kind() == Entry.Kind.CONFIGURATION) {
       Configuration next = ConfigurationFormat.decode(link.entry.data());
       Predicate<NodeId> rejoins = node -> next.rejoinsOf(node) > members().rejoinsOf(node);
-      lostDisks.removeIf(rejoins);
+      // A node that lost its disk before it was recorded does not rejoin: it just gets its record.
+      Predicate<NodeId> isNew =
+          node ->
+              next.incarnations().containsKey(node) && !members().incarnations().containsKey(node);
+      lostDisks.removeIf(rejoins.or(isNew));
       formerDisks.keySet().removeIf(rejoins);
       history.follow(next);
     }

@@ -143,7 +143,8 @@ function aboutRole(node, time, {leader, members, isCertainOfLeader}) {
     due = node.unrecorded ? 0 : node.due,
     left = duration(Math.max(0, due - time));
   if (!alive(node)) return say('node.' + (isUnreached(node) ? 'network' : stateName(node)));
-  if (membership(node, members)) return say('node.' + membership(node, members));
+  const member = membership(node, members, isCertainOfLeader);
+  if (member) return say('node.' + member);
   if (role === 'leader' && !isCertainOfLeader) return say('node.uncertain');
   const sayAs = name => say(`node.${name}${due ? '.due' : ''}`, {votes, need: needed(node), leader: node.leader, left});
   if (role === 'leader') return sayAs(node === leader ? 'leader' : 'stale');

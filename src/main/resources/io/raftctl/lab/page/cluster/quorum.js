@@ -117,8 +117,8 @@ function failureTolerance(members, working, leader) {
 const needed = node => (node.role === 'pre-candidate' && !node.last ? node.voters.length : majorityOf(node.voters));
 
 /** The role of a node that the members decide: 'learner', 'promoted' if it does not know yet that it votes, or 'removed'. */
-function membership({id, role}, members) {
-  const votes = members.voters.includes(id);
-  if (role === 'learner' || members.learners.includes(id)) return votes ? 'promoted' : 'learner';
+function membership({id, role, voters}, members, isCertainOfLeader) {
+  const votes = members.voters.includes(id) || (!isCertainOfLeader && voters.includes(id));
+  if (role === 'learner' || (!votes && members.learners.includes(id))) return votes ? 'promoted' : 'learner';
   return votes ? null : 'removed';
 }

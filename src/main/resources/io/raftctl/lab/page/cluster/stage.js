@@ -113,7 +113,7 @@ function drawLink(a, b) {
   set(group, {class: `link${there || back ? ' cut' : ''}${chosen === name ? ' chosen' : ''}`});
 }
 
-function drawBody(node, time, size, {all, members}, width) {
+function drawBody(node, time, size, {all, members, isCertainOfLeader}, width) {
   const name = 'n' + node.id,
     at = stage.places[node.id],
     is = state(node),
@@ -147,7 +147,7 @@ function drawBody(node, time, size, {all, members}, width) {
   set(body.timer, {r: size + 7, 'stroke-dasharray': `${100 * left} 100`});
   set(body.role, {...aside, y: side ? -2 : size + 27});
   set(body.more, {...aside, y: side ? 16 : size + 44});
-  const member = members.voters.length && membership(node, members);
+  const member = members.voters.length && membership(node, members, isCertainOfLeader);
   write(body.role, member === 'removed' ? 'not a member' : member === 'learner' && is === 'follower' ? member : stateName(node));
   const need = isJoint(node) ? '' : `${width < 500 ? '/' : ' of '}${needed(node)}`,
     votes = asks ? `, ${node.votes.length}${need} votes` : '';
