@@ -6,131 +6,31 @@ import static io.raftctl.service.peers.PeeredNode.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.api.Address;
 import io.raftctl.api.Build;
-import io.raftctl.raft.DivergenceCheck;
-import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ClusterIdentity;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.raft.members.NodeIdentity;
 import io.raftctl.raft.members.NodeIncarnation;
-import io.raftctl.raft.members.TermOpenings;
-import io.raftctl.raft.members.TermOpenings.Opening;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.Greeting;
 import io.raftctl.transport.PeerConnections;
 import io.raftctl.transport.PeerRefusal;
 import io.raftctl.transport.RefusalKind;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pcollections.TreePMap;
 
-/// Node 1 of three decides about its peers and about itself. In its own cluster, node `n` has the
-/// incarnation `10 + n`.
-class PeeringTest {
-  private static final Configuration EMPTY = Configuration.of(List.of(id(1), id(2), id(3)));
-  private static final Configuration OURS = founded(11, 12, 13);
-  private static final Configuration FOREIGN = founded(21, 22, 23);
-  private static final Address ELSEWHERE = new Address("elsewhere", 1);
-
-  private PeeredNode one = new PeeredNode("test", "1", List.of("2", "3"));
-  private Peering peering = one.peering;
-
-  PeeringTest() {
-    runWith(OURS, 11, false);
-  }
-
-  private static Configuration founded(long... incarnations) {
-    SortedMap<NodeId, Long> records = new TreeMap<>();
-    for (long incarnation : incarnations) {
-      records.put(id(records.size() + 1), incarnation);
-    }
-    return EMPTY
-        .recording(records)
-        .withIdentity(ClusterIdentity.founded(0, EMPTY.voters(), records));
-  }
-
-  private void runWith(Configuration log, long incarnation, boolean mayRejoin) {
-    one.node.members = log;
-    one.node.identity = greeting(1, incarnation, log, mayRejoin).identity();
-    peering.begin(incarnation);
-  }
-
-  private static Greeting greeting(
-      int node, long incarnation, Configuration log, boolean mayRejoin) {
-    NodeIdentity identity =
-        new NodeIdentity(
-            id(node),
-            incarnation,
-            log.identity(),
-            log.incarnations(),
-            log.rejoinsOf(id(node)),
-            mayRejoin,
-            false,
-            log.openings());
-    return new Greeting(
-        "test",
-        id(node),
-        address(id(node)),
-        incarnation,
-        FormatVersion.NEWEST,
-        incarnation,
-        identity);
-  }
-
-  private static Greeting member(int node) {
-    return greeting(node, 10 + node, OURS, false);
-  }
-
-  private static Greeting foreign(int node) {
-    return greeting(node, 20 + node, FOREIGN, false);
-  }
-
-  private static Greeting empty(int node) {
-    return greeting(node, 30 + node, EMPTY, false);
-  }
-
-  /// Another process with the same directory.
-  private static Greeting copy(Greeting of, Address address) {
-    return new Greeting(
-        "test", of.id(), address, of.incarnation(), of.formats(), -of.process(), of.identity());
-  }
-
-  /// The same node with the release before the floor.
-  private static Greeting old(Greeting of) {
-    int formats = FormatVersion.FLOOR - 1;
-    return new Greeting(
-        "test", of.id(), of.address(), of.incarnation(), formats, of.process(), of.identity());
-  }
-
-  private @Nullable RefusalKind refusal(Greeting sender) {
-    PeerRefusal refusal = peering.admission().refusal(sender, "1", null);
-    return refusal == null ? null : refusal.kind();
-  }
-
-  private void answers(Greeting peer) {
-    peering.contacted(peer.id(), new PeerConnections.Response(address(peer.id()), peer, null));
-  }
-
-  private void refuses(int node, @Nullable Greeting peer, RefusalKind kind) {
-    peering.contacted(
-        id(node),
-        new PeerConnections.Response(address(id(node)), peer, new PeerRefusal(kind, "no")));
-  }
-
+/// Which peers a node admits, and what it reports about the others.
+class PeeringTest extends PeeringFixture {
   @Nested
   class Senders {
     @Test
@@ -295,53 +195,6 @@ class PeeringTest {
   }
 
   @Nested
-  class FoundingWithAll {
-    FoundingWithAll() {
-      runWith(EMPTY, 31, false);
-    }
-
-    @Test
-    void waitsUntilEachPeerHasAnswered() {
-      assertThat(one.node.isFoundingBlocked).isTrue();
-      answers(empty(2));
-      peering.contacted(id(3), null);
-      one.passSeconds(3);
-      assertThat(one.node.isFoundingBlocked).isTrue();
-      assertThat(peering.conflicts())
-          .singleElement()
-          .asString()
-          .contains("waits for node 3 at node-3:1", "--bootstrap-majority")
-          .doesNotContain("node 2");
-
-      peering.contacted(id(2), null);
-      answers(empty(3));
-      assertThat(one.node.isFoundingBlocked).isFalse();
-    }
-
-    @Test
-    void peerWithDataIsAwaitedAfterItHasStopped() {
-      answers(empty(2));
-      answers(empty(3));
-      answers(greeting(3, 33, EMPTY.withIdentity(ClusterIdentity.unfounded(5)), false));
-      peering.contacted(id(3), null);
-      assertThat(one.node.isFoundingBlocked).isTrue();
-    }
-
-    @Test
-    void anotherNodeAtThePeersAddressDoesNotCount() {
-      answers(empty(2));
-      refuses(3, empty(2), RefusalKind.OTHER);
-      assertThat(one.node.isFoundingBlocked).isTrue();
-    }
-
-    @Test
-    void restoredNodeNeedsOnlyAMajority() {
-      runWith(EMPTY.withIdentity(ClusterIdentity.unfounded(5)), 31, false);
-      assertThat(one.node.isFoundingBlocked).isFalse();
-    }
-  }
-
-  @Nested
   class WithAuth {
     private static final Configuration CURRENT = OURS.withFormats(FormatVersion.NEWEST);
 
@@ -415,193 +268,6 @@ class PeeringTest {
     void noProofIsNeededDuringTheUpgrade() {
       runWith(OURS.withFormats(FormatVersion.RELEASE_0_7), 11, false);
       assertThat(refusal(member(2))).isNull();
-    }
-  }
-
-  @Nested
-  class FoundingWithAMajority {
-    FoundingWithAMajority() {
-      one = new PeeredNode("test", "1", List.of("2", "3"), true);
-      peering = one.peering;
-      runWith(EMPTY, 31, false);
-    }
-
-    @Test
-    void waitsForAPeerThatLoadsItsData() {
-      answers(
-          new Greeting(
-              "test", id(2), null, NodeIncarnation.UNKNOWN, FormatVersion.NEWEST, 5, null));
-      assertThat(one.node.isFoundingBlocked).isTrue();
-      one.passSeconds(3);
-      assertThat(peering.conflicts()).singleElement().asString().endsWith("still loading its data");
-      answers(empty(2));
-      assertThat(one.node.isFoundingBlocked).isFalse();
-      assertThat(peering.conflicts()).isEmpty();
-    }
-
-    @Test
-    void proofOfALostDiskOutlastsItsPeer() {
-      answers(member(2));
-      peering.contacted(id(2), null);
-      one.passSeconds(3);
-      assertThat(one.node.isFoundingBlocked).isTrue();
-      assertThat(peering.conflicts())
-          .containsExactly(
-              "does not bootstrap a cluster, because node 2 at node-2:1 knows this node with"
-                  + " another data directory");
-    }
-
-    @Test
-    void leavesTheFoundingToARestoredPeerWhileThatAnswers() {
-      answers(greeting(2, 32, EMPTY.withIdentity(ClusterIdentity.unfounded(5)), false));
-      assertThat(one.node.isFoundingBlocked).isTrue();
-      peering.contacted(id(2), null);
-      assertThat(one.node.isFoundingBlocked).isFalse();
-    }
-
-    @Test
-    void onlyRestoredNodesIgnoreTheirMembersUnderAnotherClusterName() {
-      Greeting renamed =
-          new Greeting("restored", id(2), null, 12, FormatVersion.NEWEST, 5, member(2).identity());
-
-      refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
-      assertThat(one.node.isFoundingBlocked).isTrue();
-      one.passSeconds(3);
-      assertThat(peering.conflicts().getFirst()).contains("add --rejoin", "--cluster restored");
-
-      runWith(EMPTY.withIdentity(ClusterIdentity.unfounded(5)), 31, false);
-      refuses(2, renamed, RefusalKind.OTHER_CLUSTER);
-      assertThat(one.node.isFoundingBlocked).isFalse();
-    }
-
-    @Test
-    void interruptedFoundingIsNoObstacle() {
-      answers(greeting(2, 32, founded(31, 32), false));
-      assertThat(one.node.isFoundingBlocked).isFalse();
-    }
-  }
-
-  /// Another process has led term 1 in the peers' logs.
-  @Nested
-  class DivergedLogs {
-    private final Opening theirs = new Opening(new EntryId(1, 1), 7);
-    private final Configuration otherLog = OURS.withOpenings(new TermOpenings(List.of(theirs)));
-
-    private void openOwnTerm() {
-      var own = new TreeMap<>(Map.of(1L, new Opening(theirs.id(), 8)));
-      one.node.divergence = new DivergenceCheck(own, EntryId.NONE, 1);
-    }
-
-    @Test
-    void areRefused() {
-      assertThat(refusal(greeting(2, 12, otherLog, false))).isNull();
-      openOwnTerm();
-      assertThat(refusal(greeting(2, 12, otherLog, false))).isEqualTo(RefusalKind.DIVERGED);
-    }
-
-    @Test
-    void endANodeOnlyIfTheyAreAMajority() {
-      refuses(2, member(2), RefusalKind.DIVERGED);
-      one.passSeconds(60);
-      assertThat(peering.expulsion()).isNotDone();
-
-      openOwnTerm();
-      answers(greeting(3, 13, otherLog, false));
-      one.passSeconds(1);
-      assertThat(peering.expulsion()).isCompletedWithValueMatching(Expulsion::outdatesDirectory);
-    }
-
-    @Test
-    void ofAnotherClusterEndNoNode() {
-      openOwnTerm();
-      answers(greeting(2, 22, FOREIGN.withOpenings(otherLog.openings()), false));
-      answers(greeting(3, 23, FOREIGN.withOpenings(otherLog.openings()), false));
-      one.passSeconds(60);
-      assertThat(peering.expulsion()).isNotDone();
-    }
-  }
-
-  @Nested
-  class Ending {
-    @ParameterizedTest
-    @EnumSource(RefusalKind.class)
-    void onePeerDoesNotEndANodeWithALeader(RefusalKind kind) {
-      one.node.leader = id(3);
-      refuses(2, member(2), kind);
-      one.passSeconds(60);
-      assertThat(peering.expulsion()).isNotDone();
-    }
-
-    @Test
-    void removedNodeWithoutALeaderBelievesOnePeerOfItsHistory() {
-      refuses(2, old(member(2)), RefusalKind.EXCLUDED);
-      one.passSeconds(5);
-      assertThat(peering.expulsion()).isNotDone();
-      refuses(2, member(2), RefusalKind.EXCLUDED);
-      one.passSeconds(1);
-      assertThat(peering.expulsion()).isDone();
-    }
-
-    @Test
-    void refusalsFromBeforeTheReturnOfANodeDoNotEndIt() {
-      refuses(2, member(2), RefusalKind.EXCLUDED);
-      refuses(3, member(3), RefusalKind.EXCLUDED);
-      runWith(OURS.rejoining(id(1), 11), 11, false);
-      one.passSeconds(60);
-      assertThat(peering.expulsion()).isNotDone();
-
-      refuses(2, member(2), RefusalKind.EXCLUDED);
-      one.passSeconds(1);
-      assertThat(peering.expulsion()).isDone();
-    }
-
-    @Test
-    void copyEndsWhenAMajorityRefusesIt() {
-      refuses(2, member(2), RefusalKind.DUPLICATE);
-      one.passSeconds(5);
-      assertThat(peering.expulsion()).isNotDone();
-      refuses(3, member(3), RefusalKind.DUPLICATE);
-      one.passSeconds(1);
-      assertThat(peering.expulsion()).isDone();
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"OTHER_HISTORY", "LOST_DISK"})
-    void lastCopySurvivesAMajorityOfAnotherHistory(RefusalKind kind) {
-      refuses(2, null, kind);
-      refuses(3, null, kind);
-      one.passSeconds(60);
-      assertThat(peering.expulsion()).isNotDone();
-      assertThat(peering.mismatched()).isNotDone();
-    }
-
-    @Test
-    void mismatchNeedsAMajorityWithAnotherNameAtTheSameTime() {
-      refuses(2, null, RefusalKind.OTHER_CLUSTER);
-      one.passSeconds(1);
-      answers(member(2));
-      refuses(3, null, RefusalKind.OTHER_CLUSTER);
-      one.passSeconds(1);
-      assertThat(peering.mismatched()).isNotDone();
-      refuses(2, null, RefusalKind.OTHER_CLUSTER);
-      one.passSeconds(1);
-      assertThat(peering.mismatched()).isDone();
-    }
-
-    @Test
-    void oneOfTwoMembersIsNoMajority() {
-      refuses(2, null, RefusalKind.OTHER_CLUSTER);
-      refuses(3, null, RefusalKind.OTHER_CLUSTER);
-      one.remove(id(3));
-      one.passSeconds(1);
-      assertThat(peering.mismatched()).isNotDone();
-    }
-
-    @Test
-    void leaderAloneShowsThatANodeIsNoMember() {
-      refuses(2, member(2), RefusalKind.UNKNOWN_NODE);
-      one.passSeconds(1);
-      assertThat(peering.mismatched()).isDone();
     }
   }
 
