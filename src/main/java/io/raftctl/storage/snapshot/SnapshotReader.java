@@ -232,11 +232,11 @@ public final class SnapshotReader {
 
   private void read(byte[] bytes, int length) throws IOException {
     try {
-      if (source.readNBytes(bytes, 0, length) < length) {
+      int count = source.readNBytes(bytes, 0, length);
+      position += count;
+      if (count < length) {
         throw damaged("the file ends too early");
       }
-
-      position += length;
     } catch (SnapshotDamagedException e) {
       throw e;
     } catch (CorruptValueException e) {

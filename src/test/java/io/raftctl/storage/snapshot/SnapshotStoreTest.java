@@ -495,8 +495,9 @@ final class SnapshotStoreTest {
 
   @Test
   void otherFileIsDistinguishedFromADamagedSnapshot() {
-    InputStream text = InputStream.nullInputStream();
-    assertThatThrownBy(() -> new SnapshotReader(text, "x")).hasMessageContaining("ends too early");
+    InputStream text = new ByteArrayInputStream(new byte[3]);
+    assertThatThrownBy(() -> new SnapshotReader(text, "x"))
+        .hasMessage("x, byte 3: the file ends too early");
     byte[] other = "a text of more than sixteen bytes".getBytes(UTF_8);
     assertThatThrownBy(() -> new SnapshotReader(new ByteArrayInputStream(other), "x"))
         .hasMessage("x, byte 0: this is not a raftctl snapshot");
