@@ -96,7 +96,7 @@ final class LinkFindings {
                 Kind.WRONG_CERTIFICATE,
                 node.id(),
                 "Node %s refuses node %s: %s.".formatted(peer.id(), node.id(), failure.detail()),
-                remedy(node.id(), failure.cause())));
+                remedy(node.id(), failure)));
         return;
       }
     }
@@ -113,10 +113,7 @@ final class LinkFindings {
           .ifPresent(evidence ->
               found.add(
                   new HealthFinding(
-                      Kind.WRONG_IDENTITY,
-                      null,
-                      evidence,
-                      IDENTITY_REMEDY + ifDiskIsLost(evidence))));
+                      Kind.WRONG_IDENTITY, null, evidence, identityRemedy(evidence))));
     }
   }
 
@@ -138,7 +135,7 @@ final class LinkFindings {
                 Kind.UNREACHABLE,
                 target,
                 "Node %s at %s does not answer.".formatted(target, cluster.members().get(target)),
-                remedy(target, LinkFailure.Cause.TIMEOUT)));
+                remedy(target, LinkFailure.NO_ANSWER)));
       }
     }
   }
@@ -174,9 +171,7 @@ final class LinkFindings {
     if (running == null || !isOfNetwork) {
       Kind kind =
           failure.cause() == LinkFailure.Cause.IDENTITY ? Kind.WRONG_IDENTITY : Kind.UNREACHABLE;
-      found.add(
-          new HealthFinding(
-              kind, target, evidence, remedy(target, failure.cause()) + ifDiskIsLost(evidence)));
+      found.add(new HealthFinding(kind, target, evidence, remedy(target, failure)));
       return;
     }
     boolean isOneWay = running.failureTo(failures.firstKey()) == null;
@@ -192,9 +187,9 @@ final class LinkFindings {
                 .formatted(target)));
   }
 
-  private String remedy(String target, LinkFailure.Cause cause) {
-    return switch (cause) {
-      case IDENTITY -> IDENTITY_REMEDY;
+  private String remedy(String target, LinkFailure failure) {
+    return switch (failure.cause()) {
+      case IDENTITY -> identityRemedy(failure.detail());
       case CERTIFICATE ->
           "Give node %s its own certificate and key. It reloads replaced files.".formatted(target);
       case TLS ->
@@ -213,10 +208,15 @@ final class LinkFindings {
   }
 
   /// Only a node that its peers know to have lost its data gets the advice to rejoin.
-  private static String ifDiskIsLost(String evidence) {
-    return evidence.contains("has lost its data directory") || evidence.contains("was rolled back")
-        ? " If the data of that node are gone, start it with --rejoin."
-        : "";
+  private static String identityRemedy(String refusal) {
+    if (refusal.contains("have diverged")) {
+      return "Compare the directories with 'raftctl log diff'. To keep the majority's writes, start"
+          + " the other node with --rejoin. To keep that node's writes, make a new cluster of its"
+          + " directory with 'raftctl recover' (docs/operate/identity.md).";
+    }
+    return refusal.contains("has lost its data directory") || refusal.contains("was rolled back")
+        ? IDENTITY_REMEDY + " If the data of that node are gone, start it with --rejoin."
+        : IDENTITY_REMEDY;
   }
 
   private String ifGone(String target) {
