@@ -11,6 +11,7 @@ import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.time.PeerDistances;
 import io.raftctl.node.time.Ticks;
 import io.raftctl.node.values.ValueStore;
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
@@ -18,6 +19,7 @@ import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
+import io.raftctl.storage.CommitFile;
 import io.raftctl.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +50,7 @@ public final class NodeParts {
   private final LeaseClock leaseClock;
   private final PeerDistances distances;
   private final SessionMachine sessions;
+  private final CommitSaver commits;
   private final NodeLoop loop;
   private final Node.Parts parts;
 
@@ -80,13 +83,16 @@ public final class NodeParts {
     this.inbox = new Inbox(setup.inboxBytes(), executors.wakeups().inputArrived());
     this.log = new DeferredLog(stored.log(), setup.deferredBytes(), clock);
     this.storage = new NodeStorage(log, stored.snapshots(), stored.snapshotBytes());
-    this.notices = new StatusNotices(listener, listener.log(), node.counters());
+    this.notices =
+        new StatusNotices(listener, listener.log(), node.counters(), setup.core().incarnation());
     this.leaseClock = new LeaseClock(clock, setup.tick().toNanos());
     this.ticks = new Ticks(setup.tick().toNanos(), clock.nanos());
     node.counters().progress().begin(setup.tick(), setup.core().electionTicksMin());
     this.distances = new PeerDistances(setup.core(), setup.tick(), listener.log());
     this.sessions = new SessionMachine(machine, new SessionTable(setup.sessions()));
-    this.loop = recover(setup, executors, random);
+    CommitFile committed = new CommitFile(storage.snapshots().values().disk());
+    this.commits = new CommitSaver(committed, executors.values().writes(), clock);
+    this.loop = recover(setup, executors, random, committed.read());
     node.localReaders().begin(executors.wakeups().loop());
     this.parts =
         new Node.Parts(
@@ -101,7 +107,8 @@ public final class NodeParts {
             this::blockedFor);
   }
 
-  private NodeLoop recover(NodeSetup setup, NodeExecutors executors, RandomGenerator random) {
+  private NodeLoop recover(
+      NodeSetup setup, NodeExecutors executors, RandomGenerator random, EntryId committed) {
     RaftConfig.Restored restored = setup.core().restored();
     if (restored != null && restored.entry().dropsTokens()) {
       sessions.hideTokensUpTo(restored.lastIndex());
@@ -131,6 +138,7 @@ public final class NodeParts {
             log,
             storage.held(),
             applied.members(),
+            committed,
             random,
             setup.rules()),
         log,
@@ -241,6 +249,7 @@ public final class NodeParts {
     NodeStatus before = node.status();
     node.turned(takeStatus(), listener.allowsOwnReads());
     notices.notice(before, node.status());
+    commits.turned(node.status().divergence().entryToSave());
     if (node.status().obstacles().damage().any() && !before.obstacles().damage().any()) {
       announceRepair();
     }
@@ -280,6 +289,7 @@ public final class NodeParts {
   void close() {
     node.pending().close();
     loop.snapshots().values().close();
+    commits.close();
     storage.close();
   }
 }

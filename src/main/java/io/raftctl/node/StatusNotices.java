@@ -14,8 +14,11 @@ final class StatusNotices {
   private final NodeListener listener;
   private final NodeLog log;
   private final NodeCounters counters;
+  private final long incarnation;
 
-  StatusNotices(NodeListener listener, NodeLog log, NodeCounters counters) {
+  /// @param incarnation of this node's directory
+  StatusNotices(NodeListener listener, NodeLog log, NodeCounters counters, long incarnation) {
+    this.incarnation = incarnation;
     this.listener = listener;
     this.log = log;
     this.counters = counters;
@@ -80,9 +83,12 @@ final class StatusNotices {
   }
 
   /// A node that rejoins may receive the entries of its rejoin and of its promotion in one turn, so
-  /// that no status shows it as a learner.
+  /// that no status shows it as a learner. It also receives those of its earlier directories.
   private void noticeRejoins(NodeId self, Configuration before, Configuration now) {
     for (NodeId node : now.rejoins().keySet()) {
+      if (node.equals(self) && !now.isRecorded(self, incarnation)) {
+        continue;
+      }
       boolean hasRejoined = now.rejoinsOf(node) > before.rejoinsOf(node);
       boolean wasJoining = before.joining().contains(node) || (hasRejoined && node.equals(self));
       if (hasRejoined && now.learners().contains(node) && !before.removed().contains(node)) {

@@ -17,6 +17,12 @@ public record DivergenceCheck(SortedMap<Long, Opening> openings, EntryId committ
   public static final DivergenceCheck NONE =
       new DivergenceCheck(Collections.emptySortedMap(), EntryId.NONE, 0);
 
+  /// The committed entry, if the check can use it after a restart; otherwise [EntryId#NONE]. An
+  /// older entry may have been committed in a term that is not on the disk yet.
+  public EntryId entryToSave() {
+    return committed.term() == term ? committed : EntryId.NONE;
+  }
+
   /// Whether the log with these openings has diverged from this node's.
   public boolean hasDiverged(TermOpenings other) {
     return hasOtherLeader(other) || lacksCommitted(other);

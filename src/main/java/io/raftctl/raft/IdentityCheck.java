@@ -18,6 +18,10 @@ final class IdentityCheck {
   private final RaftState state;
   private final Election election;
 
+  /// An entry of the log that was committed before the start. Without it, a restarted node would
+  /// let a rolled-back majority replace all entries after its snapshot.
+  private final EntryId committedBefore;
+
   /// The identity by the configuration `identified`.
   private NodeIdentity own;
 
@@ -30,9 +34,11 @@ final class IdentityCheck {
   /// have a part of that leader's snapshot, so it follows no other cluster.
   private ClusterIdentity followed = ClusterIdentity.NONE;
 
-  IdentityCheck(RaftState state, Election election) {
+  IdentityCheck(RaftState state, Election election, EntryId committed) {
     this.state = state;
     this.election = election;
+    // If the log has lost the entry, the term in which it was committed may be lost too.
+    this.committedBefore = state.log.contains(committed) ? committed : EntryId.NONE;
     this.identified = state.members();
     this.own = identify(state);
     this.openings = state.configurations.openings();
@@ -53,7 +59,9 @@ final class IdentityCheck {
   DivergenceCheck divergence() {
     var _ = own();
     long term = state.remembers() ? state.term : Long.MAX_VALUE;
-    return new DivergenceCheck(openings, state.log.idAt(state.commitIndex), term);
+    boolean isBehind = state.commitIndex < committedBefore.index();
+    EntryId committed = isBehind ? committedBefore : state.log.idAt(state.commitIndex);
+    return new DivergenceCheck(openings, committed, term);
   }
 
   /// This node's cluster, or that of its leader while its own log has none.

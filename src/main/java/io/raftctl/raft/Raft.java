@@ -55,16 +55,19 @@ public final class Raft {
       List<Snapshot> held,
       @Nullable Configuration base,
       RandomGenerator random) {
-    this(config, hardState, source, held, base, random, Rules.ALL);
+    this(config, hardState, source, held, base, EntryId.NONE, random, Rules.ALL);
   }
 
-  /// The same for the simulator, whose nodes may lack a rule.
+  /// The same for a node that remembers a commit, or that lacks a rule in the simulator.
+  ///
+  /// @param committed the last [DivergenceCheck#entryToSave] on the disk, or [EntryId#NONE]
   public Raft(
       RaftConfig config,
       HardState hardState,
       EntrySource source,
       List<Snapshot> held,
       @Nullable Configuration base,
+      EntryId committed,
       RandomGenerator random,
       Rules rules) {
     state = new RaftState(config, hardState, source, held, base, random, rules);
@@ -75,7 +78,7 @@ public final class Raft {
     replication = new Replication(state, election, snapshots, repair);
     reads = new Reads(state, election);
     membership = new Membership(state, election, reads);
-    identities = new IdentityCheck(state, election);
+    identities = new IdentityCheck(state, election, committed);
     lastHardState = hardState;
   }
 

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///                id, long incarnation; in version 3 also long last index of the restored data,
 ///                byte raisesRevision, byte dropsTokens, long fingerprint (0 before release 0.6.0)
 /// hard-state     see HardStateFile
+/// committed      see CommitFile
 /// log-00000001   see log.RecordFormat; more follow
 /// log-start      see log.LogStart
 /// spare-...      see log.SpareSegments; segments that the log does not need any more

@@ -82,6 +82,7 @@ class RecoveryEndToEndTest {
 
   @Test
   void recoveryKeepsTheDataOfTheSurvivor() throws Exception {
+    Files.delete(folder.resolve("d/2/committed")); // As in a directory of release 0.7.0.
     Map<String, String> before = fingerprint("d/2");
     shell.run("log", "verify", "d/1", "d/2", "d/3").assertExit(0);
     ProcessRun dry = shell.run("recover", "--from", "d/2", "--as", "7", "--dry-run");

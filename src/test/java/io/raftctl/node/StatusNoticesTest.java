@@ -46,7 +46,7 @@ class StatusNoticesTest {
       };
 
   private final StatusNotices notices =
-      new StatusNotices(listener, listener.log(), new NodeCounters(NodeClock.SYSTEM));
+      new StatusNotices(listener, listener.log(), new NodeCounters(NodeClock.SYSTEM), 7);
 
   private String aboutLostVote(String... awaited) {
     TreeSet<NodeId> nodes = new TreeSet<>();
@@ -80,6 +80,16 @@ class StatusNoticesTest {
     notices.notice(status(REJOINER, FOUNDED), status(REJOINER, PROMOTED));
 
     assertThat(lines).containsExactly("node 2 has caught up, and is a voter again");
+  }
+
+  @Test
+  void rejoinOfAnEarlierDirectoryIsNotReported() {
+    Configuration earlier = FOUNDED.rejoining(REJOINER, 6);
+    Configuration promoted = MembershipChange.promotion(earlier, REJOINER).from(earlier);
+    notices.notice(status(REJOINER, FOUNDED), status(REJOINER, earlier));
+    notices.notice(status(REJOINER, earlier), status(REJOINER, promoted));
+
+    assertThat(lines).isEmpty();
   }
 
   @Test

@@ -110,6 +110,48 @@ class RaftDivergenceTest {
     assertNodeThreeIsLeftOut();
   }
 
+  private void restartWithSavedCommit(int node) {
+    cluster.node(node).disk.committed = cluster.raft(node).divergence().entryToSave();
+    cluster.crash(node);
+    cluster.restart(node);
+  }
+
+  @Test
+  void restartedNodeKeepsCommittedEntriesThatTheLeaderLacks() {
+    write(1, "ann");
+    rollBackMajority();
+    write(1, "bob");
+    restartWithSavedCommit(3);
+
+    assertNodeThreeIsLeftOut();
+  }
+
+  @Test
+  void restartedNodeGivesUpUncommittedEntries() {
+    cluster.cut("1 | 2 3");
+    cluster.propose(1, "lost");
+    cluster.tick(3, ELECTION_TICKS);
+    cluster.campaign(2);
+    write(2, "kept");
+    restartWithSavedCommit(1);
+    cluster.heal();
+    write(2);
+
+    assertThat(cluster.node(1).log()).isEqualTo(cluster.node(2).log()).endsWith(":kept");
+  }
+
+  /// That happens if a recovery has given up the end of the log.
+  @Test
+  void savedCommitThatTheLogLacksIsIgnored() {
+    cluster.crash(3);
+    cluster.node(3).disk.committed = new EntryId(1, cluster.raft(1).last().index() + 1);
+    transfer(1, 2);
+    cluster.restart(3);
+    write(2, "kept");
+
+    assertThat(cluster.node(3).log()).isEqualTo(cluster.node(2).log()).endsWith(":kept");
+  }
+
   @Test
   void nodeOfALaterTermNeitherDeposesTheLeaderNorGetsAVote() {
     passTwoTerms();

@@ -5,6 +5,7 @@ import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.storage.CommitFile;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.DataDirectory.Identity;
 import io.raftctl.storage.FileDisk;
@@ -69,12 +70,13 @@ final class DirectoryLog implements LogSource {
     return log.terms().lastIndex();
   }
 
-  /// The entries of a snapshot are committed. So are the entries that the client of a later command
-  /// knew to be committed.
+  /// The entries of a snapshot are committed. So are the entries that the node or the client of a
+  /// later command knew to be committed.
   @Override
   public long committedIndex() throws IOException {
     List<String> snapshots = SnapshotNames.names(disk);
-    long committed = log.terms().base().index();
+    long committed =
+        Math.max(log.terms().base().index(), new CommitFile(disk).indexIn(log.terms()));
     if (!snapshots.isEmpty()) {
       committed = Math.max(committed, SnapshotNames.index(snapshots.getLast()));
     }

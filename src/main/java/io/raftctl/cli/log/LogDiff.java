@@ -70,7 +70,8 @@ final class LogDiff {
     return report.negative(
         NegativeCode.DIFFER,
         "entry " + difference.index + " differs, but must be the same in all logs",
-        "stop the nodes, and find corrupt directories with 'raftctl log verify'");
+        "stop the nodes, and keep their directories; if 'raftctl log verify' finds no corruption, a"
+            + " majority was probably rolled back (docs/operate/identity.md)");
   }
 
   /// The last index that at least two logs have.

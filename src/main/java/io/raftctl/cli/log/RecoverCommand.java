@@ -146,7 +146,7 @@ public final class RecoverCommand extends Subcommand {
 
   /// The last index that is certainly committed.
   private static long committed(Survivor survivor) throws IOException {
-    long[] known = {survivor.base().index()};
+    long[] known = {survivor.committedIndex()};
     survivor.entries(entry -> known[0] = Math.max(known[0], DirectoryLog.knownBy(entry)));
     return known[0];
   }

@@ -8,6 +8,7 @@ import io.raftctl.raft.log.TermRuns;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.OmittedConfiguration;
 import io.raftctl.raft.members.RestoreEntry;
+import io.raftctl.storage.CommitFile;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.DataDirectory.Identity;
 import io.raftctl.storage.Disk;
@@ -53,6 +54,12 @@ public final class Survivor implements Closeable {
   private @Nullable String snapshot;
   private EntryId base = EntryId.NONE;
   private boolean hasCorruptValues;
+
+  /// The last entry of the new cluster that the node knew to be committed.
+  public long committedIndex() {
+    long saved = new CommitFile(disk).indexIn(log.terms());
+    return Math.max(base.index(), Math.min(saved, last().index()));
+  }
 
   /// The first entry that is omitted, or 0.
   private final long givenUp;

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Real nodes with empty, old, copied and foreign data directories.
 @EndToEnd
@@ -227,14 +229,19 @@ class IdentityEndToEndTest {
     awaitRefusal(follower, "has rejoined with a newer data directory");
   }
 
-  @Test
-  void nodeBesideARolledBackMajorityEndsAndKeepsItsWrites() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodeBesideARolledBackMajorityEndsAndKeepsItsWrites(boolean hasSnapshot) throws Exception {
     found();
     shell.killAll();
     shell.script("cp -R d1 old1 && cp -R d2 old2").run().assertExit(0);
     found();
     put("kept");
-    shell.run("snapshot", "take", "-e", addresses.get(2)).assertExit(0);
+    if (hasSnapshot) {
+      shell.run("snapshot", "take", "-e", addresses.get(2)).assertExit(0);
+    }
+    nodes[3].destroy();
+    nodes[3].waitFor();
     shell.killAll();
     start(1, "old1");
     start(2, "old2");
@@ -243,6 +250,9 @@ class IdentityEndToEndTest {
     start(3, "d3");
     awaitRefusal(3, "has diverged from that of the majority");
     awaitStatus(1, "have diverged");
+    assertThat(shell.run("explain", "-e", addresses.getFirst()).out())
+        .contains("--rejoin", "recover");
+    shell.run("log", "diff", "d3", addresses.getFirst()).assertExit(1);
     ProcessRun again =
         shell.run(
             "node",

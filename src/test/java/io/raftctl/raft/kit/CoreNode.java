@@ -12,6 +12,7 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
+import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.SnapshotWork;
@@ -278,7 +279,16 @@ public final class CoreNode {
     }
     Configuration base =
         disk.snapshots().isEmpty() ? null : members(disk.bytes(disk.snapshots().getLast()));
-    raft = new Raft(config, disk.hardState(), disk, disk.snapshots(), base, random);
+    raft =
+        new Raft(
+            config,
+            disk.hardState(),
+            disk,
+            disk.snapshots(),
+            base,
+            disk.committed,
+            random,
+            Rules.ALL);
     // This also runs the first turn, which may have work to do, such as requests for lost entries.
     room(room);
   }

@@ -23,6 +23,9 @@ public final class MemoryDisk implements EntrySource {
   private record Image(
       long turn, HardState hardState, EntryId base, List<Entry> entries, Set<Long> rotten) {}
 
+  /// The content of the file `committed`.
+  public EntryId committed = EntryId.NONE;
+
   private Image written;
   private Image synced;
 
@@ -47,6 +50,7 @@ public final class MemoryDisk implements EntrySource {
   /// Takes the synced content of another disk.
   void replaceWith(MemoryDisk other) {
     synced = other.synced;
+    committed = other.committed;
     snapshots.clear();
     snapshots.addAll(other.snapshots);
     snapshotBytes.clear();

@@ -43,7 +43,7 @@ class LessonSentencesTest {
     assertThat(sentences("members", true))
         .filteredOn(text -> text.startsWith("Entry 4 of term 2 "))
         .containsExactly(
-            "Entry 4 of term 2 (joint configuration) is committed: nodes 1, 3 and 5 have it on"
+            "Entry 4 of term 2 (joint configuration) is committed: nodes 1, 3 and 4 have it on"
                 + " disk.");
   }
 
