@@ -110,6 +110,13 @@ final class FinalAgreement {
                     || !it.members().incarnations().equals(node.members().incarnations()));
   }
 
+  /// Two nodes that have lost their terms wait for each other, so neither is promoted.
+  private boolean awaitsAnotherLostTerm(SimulatedNode node) {
+    Raft raft = node.raft();
+    SortedSet<NodeId> awaited = raft == null ? null : raft.awaitedTerms();
+    return awaited != null && awaited.stream().anyMatch(it -> !world.node(it).remembers());
+  }
+
   /// Checks a cluster whose nodes are far apart: the leader must keep its role, and each member
   /// must answer a linearizable read.
   void requireStable() {
@@ -226,7 +233,8 @@ final class FinalAgreement {
         || leader == null
         || leader.members().joint()
         || !leader.members().joining().stream()
-            .allMatch(it -> world.node(it).directory().isExcluded())) {
+            .map(world::node)
+            .allMatch(it -> it.directory().isExcluded() || awaitsAnotherLostTerm(it))) {
       return false;
     }
     for (NodeId member : leader.members().members()) {
