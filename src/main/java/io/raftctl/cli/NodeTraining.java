@@ -76,8 +76,8 @@ final class NodeTraining {
   /// use plain text first, and then TLS.
   private static void trainForNodes(Path data, int requests, int requestsForBlocks)
       throws IOException, InterruptedException {
-    Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     TlsIdentity identity = newIdentity(data.resolve("certs"));
+    Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     NodeTls tls = new NodeTls(identity, NodeTls.Mode.ACCEPT);
     NodeSettings second = settings(data, ports, 1, tls, SNAPSHOT_BYTES);
     try (NodeServer first = start(settings(data, ports, 0, tls, SNAPSHOT_BYTES))) {

@@ -1,5 +1,6 @@
 package io.raftctl.testing;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.lab.cluster.directory.NodeTimes;
 import java.io.File;
 import java.io.IOException;
@@ -52,6 +53,7 @@ public final class Launcher {
   private static final Map<String, Path> CACHE_FILES = new ConcurrentHashMap<>();
 
   private static final Duration TRAINING_MAX = Duration.ofMinutes(10);
+  private static final Duration COMMAND_INTERVAL = Duration.ofMinutes(1);
 
   private Launcher() {}
 
@@ -124,16 +126,24 @@ public final class Launcher {
       }
     }
 
-    /// Trains a cache, and waits for it.
+    /// Trains a cache, and waits for it. If a training fails, as when another one takes its ports,
+    /// the launcher begins the next one with the first command after five minutes.
     private static Path train(String kind) {
       startTraining(kind);
       try {
         Path folder = Path.of(CACHES + "/raftctl/aot" + Path.of(PATH).toRealPath().getParent());
         String jar = Files.readString(Path.of(PATH + ".jar.sha256")).split(" ", 2)[0];
+        Deadline[] nextCommand = {Deadline.after(COMMAND_INTERVAL)};
         Await.until(
             "there is a cache for " + kind,
             TRAINING_MAX,
-            () -> cache(folder, jar, kind).isPresent());
+            () -> {
+              if (nextCommand[0].isOver()) {
+                startTraining(kind);
+                nextCommand[0] = Deadline.after(COMMAND_INTERVAL);
+              }
+              return cache(folder, jar, kind).isPresent();
+            });
         return cache(folder, jar, kind).orElseThrow();
       } catch (IOException e) {
         throw new ExceptionInInitializerError(e);
