@@ -123,6 +123,4 @@ class BootstrapTest extends PeeringFixture {
       assertThat(one.node.isFoundingBlocked).isFalse();
     }
   }
-
-  /// Another process has led term 1 in the peers' logs.
 }

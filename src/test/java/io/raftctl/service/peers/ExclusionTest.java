@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// When the answers of its peers end a node.
 class ExclusionTest extends PeeringFixture {
+  /// Another process has led term 1 in the peers' logs.
   @Nested
   class DivergedLogs {
     private final Opening theirs = new Opening(new EntryId(1, 1), 7);
