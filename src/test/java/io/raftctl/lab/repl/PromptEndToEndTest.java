@@ -178,7 +178,8 @@ class PromptEndToEndTest {
       person.expect("new leader: node ");
       browser.press("k");
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
-      assertThat(browser.consoleWarnings()).isEmpty();
+      // The page may ask a node for its keys before it learns of the kill.
+      assertThat(browser.consoleWarnings()).allMatch(it -> it.matches(".*/v1/keys\\?.* 503 .*"));
 
       person.type("save run.html last 5m\r");
       person.expect("wrote the last ");
