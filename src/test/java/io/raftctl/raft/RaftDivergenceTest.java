@@ -61,6 +61,14 @@ class RaftDivergenceTest {
     assertThat(cluster.raft(1).leads()).isTrue();
   }
 
+  private void deposeLeaderWithUncommittedEntry() {
+    cluster.cut("1 | 2 3");
+    cluster.propose(1, "lost");
+    cluster.tick(3, ELECTION_TICKS);
+    cluster.campaign(2);
+    write(2, "kept");
+  }
+
   private void assertNodeThreeIsLeftOut() {
     String log = cluster.node(3).log();
     cluster.heal();
@@ -128,11 +136,7 @@ class RaftDivergenceTest {
 
   @Test
   void restartedNodeGivesUpUncommittedEntries() {
-    cluster.cut("1 | 2 3");
-    cluster.propose(1, "lost");
-    cluster.tick(3, ELECTION_TICKS);
-    cluster.campaign(2);
-    write(2, "kept");
+    deposeLeaderWithUncommittedEntry();
     restartWithSavedCommit(1);
     cluster.heal();
     write(2);
@@ -182,11 +186,7 @@ class RaftDivergenceTest {
 
   @Test
   void deposedLeaderWithUncommittedEntriesHasNotDiverged() {
-    cluster.cut("1 | 2 3");
-    cluster.propose(1, "lost");
-    cluster.tick(3, ELECTION_TICKS);
-    cluster.campaign(2);
-    write(2, "kept");
+    deposeLeaderWithUncommittedEntry();
     cluster.heal();
     write(2);
 
