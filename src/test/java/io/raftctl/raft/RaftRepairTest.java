@@ -145,6 +145,18 @@ class RaftRepairTest {
     }
 
     @Test
+    void fromANodeWhoseRemovalIsNotCommitted() {
+      String removal = "1 1:a 1:{1,2+~-3}";
+      CoreCluster cluster =
+          new CoreCluster(Features.DEFAULT, Limits.DEFAULT, removal, removal, "1 1:a");
+      cluster.restartWithout(1, 2);
+      cluster.crash(2);
+      letTimePass(cluster, 10 * Shorthand.ELECTION_TICKS);
+      assertThat(cluster.node(1).disk.damaged()).isEmpty();
+      assertThat(cluster.raft(1).damage().repairedFrom()).isEqualTo(id(3));
+    }
+
+    @Test
     void inSeveralAnswersIfNecessary() {
       CoreCluster cluster =
           new CoreCluster(
