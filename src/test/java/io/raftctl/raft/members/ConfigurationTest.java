@@ -191,6 +191,18 @@ class ConfigurationTest {
     }
 
     @Test
+    void secondRemovalIsNotTakenForTheFirst() {
+      NodeId three = new NodeId("3");
+      Configuration removed = change(nodes(1, 2)).from(THREE);
+      Configuration returned = change(nodes(1, 2), 3).from(removed);
+      Configuration removedAgain = change(nodes(1, 2)).from(returned);
+      assertThat(removed.staysRemovedUntil(removed, three)).isTrue();
+      assertThat(removed.staysRemovedUntil(returned, three)).isFalse();
+      assertThat(removed.staysRemovedUntil(removedAgain, three)).isFalse();
+      assertThat(removedAgain.staysRemovedUntil(removedAgain, three)).isTrue();
+    }
+
+    @Test
     void promotedOrRemovedNodeIsNoLongerALearner() {
       Configuration learning = change(nodes(1, 2, 3), 4, 5).from(THREE);
       Configuration promoted = change(nodes(1, 2, 3, 4)).from(learning);

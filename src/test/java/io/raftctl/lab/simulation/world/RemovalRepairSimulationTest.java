@@ -18,16 +18,19 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The only intact copy of an entry is at a node whose removal is not committed.
 @CpuBound
 class RemovalRepairSimulationTest {
-  private final World world =
-      new World(1, MixedDirectories.config(3, false), RunObservers.none(), InjectedBug.NONE);
-
-  @Test
-  void entryIsFetchedFromTheNodeThatIsBeingRemoved() {
+  /// A crash may keep entries that were not synced, and then the repair is easier. So there are
+  /// several seeds.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void entryIsFetchedFromTheNodeThatIsBeingRemoved(long seed) {
+    World world =
+        new World(seed, MixedDirectories.config(3, false), RunObservers.none(), InjectedBug.NONE);
     for (SimulatedNode node : world.machines()) {
       node.limitFormats(FormatVersion.NEWEST);
       node.start();
